@@ -104,7 +104,7 @@ public class WireBenchmark {
                 .mapToObj(i -> new Entry(
                         new EntryId(1_000_000 + i, 7),
                         1_795_000_000_000L,
-                        new Payload.Proposed(99, i, i - 1, command(bytes))))
+                        new Payload.Proposed(99, i, 1, command(bytes))))
                 .toList();
         return new AppendEntries(7, 1, new EntryId(1_000_000, 7), entries, 1_000_000);
     }

@@ -121,7 +121,7 @@ final class CborSerializer extends SerializerWithStringManifest {
      */
     Form form(JavaType type) {
         return new Form(
-                type.toCanonical(),
+                type.toCanonical().intern(), // as those that are read: found without a comparison of letters
                 mapper.writerFor(type),
                 mapper.readerFor(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS),
                 PlainRecord.of(mapper, type),

@@ -1,14 +1,20 @@
 package io.murmuration.actor;
 
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Payload;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The binary form of log entries, the same on the wire and on disk. The command in an entry stays as its asker encoded
- * it.
+ * it. Of the commands that a Gateway sent together only the first has numbers: those of the others follow from them.
  */
 final class EntryFormat {
+    /** In place of an index, as which no entry has it: the next command of the same message, and nothing else. */
+    private static final long FOLLOWS = 0;
+
     private static final int NO_OP = 1;
     private static final int OPEN_SESSION = 2;
     private static final int PROPOSED = 3;
@@ -17,14 +23,58 @@ final class EntryFormat {
     private EntryFormat() {}
 
     static void write(Out out, List<Entry> entries) {
-        out.list(entries, EntryFormat::write);
+        out.number(entries.size());
+        Entry before = null;
+        for (Entry entry : entries) {
+            if (before != null && entry.payload() instanceof Payload.Proposed proposed && follows(before, entry)) {
+                out.number(FOLLOWS);
+                ModelFormat.write(out, proposed.command());
+            } else {
+                write(out, entry);
+            }
+            before = entry;
+        }
     }
 
     static List<Entry> entries(In in) {
-        return in.list(EntryFormat::entry);
+        int size = in.elements();
+        List<Entry> entries = new ArrayList<>(size);
+        Entry entry = null;
+        for (int i = 0; i < size; i++) {
+            long index = in.number();
+            entry = index == FOLLOWS
+                    ? following(entry, in)
+                    : new Entry(new EntryId(index, in.number()), in.signed(), payload(in));
+            entries.add(entry);
+        }
+        return entries;
+    }
+
+    private static boolean follows(Entry before, Entry entry) {
+        return before.payload() instanceof Payload.Proposed last
+                && entry.payload() instanceof Payload.Proposed next
+                && entry.index() == before.index() + 1
+                && entry.term() == before.term()
+                && entry.timeMillis() == before.timeMillis()
+                && next.session() == last.session()
+                && next.serial() == last.serial() + 1
+                && next.lowest() == last.lowest();
+    }
+
+    private static Entry following(@Nullable Entry before, In in) {
+        if (before == null || !(before.payload() instanceof Payload.Proposed last)) {
+            throw new MalformedException("An entry is said to follow a command, but there is none before it.");
+        }
+        return new Entry(
+                new EntryId(before.index() + 1, before.term()),
+                before.timeMillis(),
+                new Payload.Proposed(last.session(), last.serial() + 1, last.lowest(), ModelFormat.encoded(in)));
     }
 
     private static void write(Out out, Entry entry) {
+        if (entry.index() == FOLLOWS) {
+            throw new IllegalArgumentException("The log begins at index 1, so there is no entry " + entry.id() + ".");
+        }
         ModelFormat.write(out, entry.id());
         out.signed(entry.timeMillis());
         Payload payload = entry.payload();
@@ -46,10 +96,6 @@ final class EntryFormat {
         } else {
             throw new IllegalArgumentException("There is no binary form for the payload " + payload + ".");
         }
-    }
-
-    private static Entry entry(In in) {
-        return new Entry(ModelFormat.entryId(in), in.signed(), payload(in));
     }
 
     private static Payload payload(In in) {

@@ -5,13 +5,19 @@ package io.murmuration.actor;
  * golden files fail otherwise.
  *
  * @param manifest one or two characters that name the type on the wire or on disk; never used again for another type
- * @param version the version that is written, and the only one that is read
+ * @param oldest the first version that {@code reader} understands
+ * @param version the version that is written, and the last one that is read
  * @param type the class of the values
  * @param writer writes the fields
  * @param reader reads the fields
  * @param <T> the type of the values
  */
-record Format<T>(String manifest, int version, Class<T> type, Writer<T> writer, Reader<T> reader) {
+record Format<T>(String manifest, int oldest, int version, Class<T> type, Writer<T> writer, Reader<T> reader) {
+    /** A form of which no earlier version is read. */
+    Format(String manifest, int version, Class<T> type, Writer<T> writer, Reader<T> reader) {
+        this(manifest, version, version, type, writer, reader);
+    }
+
     /**
      * Writes a value.
      *

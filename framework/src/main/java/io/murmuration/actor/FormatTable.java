@@ -69,7 +69,7 @@ final class FormatTable<B> {
             throw new MalformedException(serializer + " does not know the manifest \"" + manifest + "\" (version "
                     + version + "): a newer version of Murmuration wrote it. Update this node.");
         }
-        if (format.version() != version) {
+        if (version < format.oldest() || version > format.version()) {
             throw new MalformedException(
                     serializer + " reads version " + format.version() + " of manifest \"" + manifest
                             + "\" (" + format.type().getSimpleName() + "), not version " + version

@@ -125,15 +125,21 @@ final class In {
             }
             return remembered.get((int) number - 1);
         }
-        String value = text();
+        // The same object in each message: it is compared and looked up for each command, and outlives it.
+        String value = text().intern();
         if (remembered.size() < Out.REMEMBERED) {
             remembered.add(value);
         }
         return value;
     }
 
+    /** The length of a list. */
+    int elements() {
+        return (int) count("elements", ARRAY_BYTES_MAX);
+    }
+
     <T> List<T> list(Format.Reader<T> reader) {
-        int size = (int) count("elements", ARRAY_BYTES_MAX);
+        int size = elements();
         List<T> values = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
             values.add(reader.read(this));

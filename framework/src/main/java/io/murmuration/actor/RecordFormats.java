@@ -35,6 +35,7 @@ final class RecordFormats {
                 new Format<>(
                         "e",
                         2,
+                        3,
                         EntriesAppended.class,
                         (out, appended) -> EntryFormat.write(out, appended.entries()),
                         in -> new EntriesAppended(EntryFormat.entries(in))),

@@ -61,6 +61,14 @@ final class WireSamples {
                 new Entry(new EntryId(LARGE + 5, 3), 3, new Payload.MembersSet(NOTING)));
     }
 
+    /** Commands that a Gateway has sent together. */
+    private static List<Entry> together() {
+        return List.of(
+                new Entry(new EntryId(LARGE, 3), 5, new Payload.Proposed(7, 300, 299, ADD)),
+                new Entry(new EntryId(LARGE + 1, 3), 5, new Payload.Proposed(7, 301, 299, RESET)),
+                new Entry(new EntryId(LARGE + 2, 3), 5, new Payload.Proposed(7, 302, 299, ADD)));
+    }
+
     static Map<String, Wire> wires() {
         Map<String, Wire> wires = new LinkedHashMap<>();
         bodies().forEach((label, body) -> wires.put(label, new Wire(GROUP, N1, body)));
@@ -86,6 +94,7 @@ final class WireSamples {
         bodies.put("HeartbeatReply ill", new ElectionRpc.HeartbeatReply(4, 1000, last, 0, false, 0));
         bodies.put("CampaignNow", new ElectionRpc.CampaignNow(4, 1000));
         bodies.put("AppendEntries of every payload", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
+        bodies.put("AppendEntries of one message", new LogRpc.AppendEntries(3, 9, last, together(), 15));
         bodies.put("AppendEntries as a probe", new LogRpc.AppendEntries(3, 1, EntryId.NONE, List.of(), 0));
         bodies.put("Matched", new LogRpc.Matched(3, 9, 17));
         bodies.put("Mismatched", new LogRpc.Mismatched(3, 9, new EntryId(12, 2)));
@@ -191,6 +200,7 @@ final class WireSamples {
         records.put("Founded", new StoreRecord.Founded(GROUP, THREE));
         records.put("BallotCast for a candidate", new StoreRecord.BallotCast(cast));
         records.put("BallotCast without a vote", new StoreRecord.BallotCast(new Ballot(5, null)));
+        records.put("EntriesAppended of one message", new StoreRecord.EntriesAppended(together()));
         records.put("EntriesAppended of every payload", new StoreRecord.EntriesAppended(entries()));
         records.put(
                 "PrefixDropped",
