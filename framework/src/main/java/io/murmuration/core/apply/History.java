@@ -35,7 +35,7 @@ final class History {
     private final long settingsMax;
     private long bytesMax;
     private final Pages pages = new Pages();
-    /** The manifests of commands. Those of one message are one string. */
+    /** The manifests of commands. Those of dropped ones stay, for the next is mostly the same. */
     private @Nullable String[] commands = new String[FIRST_CAPACITY];
     /** The manifest of a reply, or the {@link Reply} that stands for none. */
     private @Nullable Object[] outcomes = new Object[FIRST_CAPACITY];
@@ -107,8 +107,8 @@ final class History {
         int at = slot(count);
         Encoded value = reply instanceof Reply.Replied replied ? replied.value() : NO_VALUE;
         int size = OVERHEAD + command.size() + ReplyRule.size(reply);
-        commands[at] = command.manifest();
-        outcomes[at] = reply instanceof Reply.Replied ? value.manifest() : reply;
+        put(commands, at, command.manifest());
+        put(outcomes, at, reply instanceof Reply.Replied ? value.manifest() : reply);
         int first = NUMBERS * at;
         numbers[first] = id.index();
         numbers[first + 1] = id.term();
@@ -123,6 +123,13 @@ final class History {
         added += size;
         while (bytes > bytesMax) {
             drop();
+        }
+    }
+
+    /** An equal one that is there stays: the collector looks at each part of an old array that was written to. */
+    private static void put(@Nullable Object[] all, int at, Object one) {
+        if (!one.equals(all[at])) {
+            all[at] = one;
         }
     }
 
@@ -160,8 +167,9 @@ final class History {
     private void drop() {
         oldest = indexAt(0) + 1;
         bytes -= sizeAt(0);
-        commands[head] = null;
-        outcomes[head] = null;
+        if (outcomes[head] instanceof Reply) {
+            outcomes[head] = null;
+        }
         head = slot(1);
         count--;
         if (count == 0) {

@@ -243,6 +243,7 @@ final class LogState {
 
     void applied(long index) {
         feed.applied(index);
+        tail.applied(feed.applied());
         feedMachine();
     }
 

@@ -149,6 +149,18 @@ final class LogTail {
         }
     }
 
+    /**
+     * The Machine has applied up to here, and a majority has been sent that much. As objects these entries would only
+     * be copied by the next collection of garbage, for which the node stands still.
+     */
+    void applied(long index) {
+        long gone = recent.size() - Math.max(0, last.index() - index);
+        // What stays is moved: only when no less leaves.
+        if (gone >= recent.size() - gone) {
+            forgetRecent(0, (int) gone);
+        }
+    }
+
     private void forgetOld() {
         int gone = 0;
         while (recentBytes > recentBytesEnough) {

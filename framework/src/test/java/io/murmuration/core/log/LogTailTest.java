@@ -82,6 +82,19 @@ class LogTailTest {
     }
 
     @Test
+    void whatIsAppliedIsKeptAsBytesAlone() {
+        LogTail tail = Logs.tail(EntryId.NONE, List.of());
+        append(tail, 4_000);
+        Entry applied = tail.entry(3);
+        Entry open = tail.entry(4);
+
+        tail.applied(3);
+
+        assertThat(tail.entry(3)).isEqualTo(applied).isNotSameAs(applied);
+        assertThat(tail.entry(4)).isSameAs(open);
+    }
+
+    @Test
     void aLogThatKeepsItsLengthTakesNoMoreMemory() {
         LogTail tail = Logs.tail(EntryId.NONE, List.of());
         append(tail, 8 << 20);
@@ -141,6 +154,8 @@ class LogTailTest {
                 base = next;
             } else if (choice == 10) {
                 tail.keepRecent(random.nextInt(1 << 20), random.nextInt(2 << 20));
+            } else if (choice >= 190) {
+                tail.applied(last + 2 - random.nextInt(20));
             } else if (choice < 30 && !list.isEmpty()) {
                 long from = last - random.nextInt(Math.min(list.size(), choice < 20 ? 10 : list.size()));
                 tail.truncate(from);
