@@ -39,7 +39,7 @@ final class Addresses {
     private final Links links;
     private final ActorRefResolver resolver;
     private final Map<String, String> configured;
-    private final ConcurrentMap<String, Resolved> together = new ConcurrentHashMap<>();
+    private final Ways together = new Ways(HeartbeatsActor.NAME);
     private final ConcurrentMap<String, Place> seen = new ConcurrentHashMap<>();
     /** What nodes say of themselves, who spoke last behind; at most {@link #TOLD_MAX}. */
     private final Map<String, String> told = Collections.synchronizedMap(new LinkedHashMap<>());
@@ -66,7 +66,7 @@ final class Addresses {
 
     /** Where another node's heartbeats are collected and handed out. */
     Way heartbeats(String node) {
-        return way(whereIs(node), HeartbeatsActor.NAME, together, node);
+        return together.to(node);
     }
 
     /** The one that makes connections beside Artery, at this {@code host:port} of Artery's. */
@@ -142,7 +142,7 @@ final class Addresses {
         private final ActorRef<Object> heartbeats;
         private final ActorRef<LivenessActor.Message> liveness;
         private final ActorRef<NodeActor.Message> node;
-        private final ConcurrentMap<String, Resolved> resolved = new ConcurrentHashMap<>();
+        private final ConcurrentMap<String, Ways> children = new ConcurrentHashMap<>();
 
         ByPath(
                 String group,
@@ -245,23 +245,33 @@ final class Addresses {
         }
 
         private Way actor(String node, String child) {
-            return way(whereIs(node), group + child, resolved, node + child);
+            return children.computeIfAbsent(child, first -> new Ways(group + first))
+                    .to(node);
         }
     }
 
-    /** Kept as long as the address stays. */
-    private Way way(Optional<String> address, String path, ConcurrentMap<String, Resolved> known, String key) {
-        if (address.isEmpty()) {
-            return NOWHERE;
+    /** The ways to one path on all nodes, each kept as long as its address stays. */
+    private final class Ways {
+        private final String path;
+        private final ConcurrentMap<String, Resolved> known = new ConcurrentHashMap<>();
+
+        Ways(String path) {
+            this.path = path;
         }
-        Resolved before = known.get(key);
-        if (before != null && before.address().equals(address.get())) {
-            return before.way();
+
+        Way to(String node) {
+            String address = whereIs(node).orElse(null);
+            if (address == null) {
+                return NOWHERE;
+            }
+            Resolved before = known.get(node);
+            if (before != null && before.address().equals(address)) {
+                return before.way();
+            }
+            Resolved now = new Resolved(address, beside(address, path, resolve(address, path)));
+            known.put(node, now);
+            return now.way();
         }
-        ActorRef<Wire> artery = resolve(address.get(), path);
-        Resolved now = new Resolved(address.get(), beside(address.get(), path, artery));
-        known.put(key, now);
-        return now.way();
     }
 
     /** Founding is rare, and a snapshot is long: it must not stand in the way of what is short. */

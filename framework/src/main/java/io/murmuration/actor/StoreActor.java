@@ -7,6 +7,7 @@ import io.murmuration.core.model.LastBallot;
 import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.StoreRecord;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
@@ -231,10 +232,11 @@ final class StoreActor {
                         + " cannot be followed by " + write.sequence() + ".");
             }
             LastBallot order = Objects.requireNonNull(ballot, "Commands are handled only after the recovery.");
-            List<StoreRecord> records =
-                    write.records().stream().map(order::next).toList();
+            List<StoreRecord> records = new ArrayList<>(write.records().size());
             long needless = 0;
-            for (StoreRecord record : records) {
+            for (StoreRecord handed : write.records()) {
+                StoreRecord record = order.next(handed);
+                records.add(record);
                 prefix.requireNoHole(record);
                 needless = Math.max(needless, prefix.next(++last, record));
             }

@@ -1,5 +1,6 @@
 package io.murmuration.core.model;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -46,7 +47,12 @@ public final class Quorum {
         if (voters.isEmpty()) {
             return 0;
         }
-        long[] values = voters.stream().mapToLong(value).sorted().toArray();
+        // No stream: each acknowledgement comes by here.
+        long[] values = new long[voters.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = value.applyAsLong(voters.get(i));
+        }
+        Arrays.sort(values);
         // With n sorted ascending, the element at (n - 1) / 2 is reached by a majority: 3 -> the 2nd, 4 -> the 2nd.
         return values[(values.length - 1) / 2];
     }
