@@ -143,8 +143,8 @@ final class Link {
 
     /**
      * The first message of a loop's turn leaves at once, all others of it together at its end: a system call costs more
-     * than a message, and the groups of a node have much to say at the same time. No loop waits for another one, whose
-     * turn may be long.
+     * than a message, and the groups of a node have much to say at the same time. Where the loop is behind, more is
+     * sure to come, and the first one waits too. No loop waits for another one, whose turn may be long.
      */
     private boolean waits() {
         Loop loop = Loop.current();
@@ -152,7 +152,7 @@ final class Link {
             return false;
         }
         Turn turn = turns.computeIfAbsent(loop, first -> new Turn());
-        if (!turn.due && turn.number == loop.turns()) {
+        if (!turn.due && (turn.number == loop.turns() || loop.isBehind())) {
             turn.due = true;
             loop.soon(() -> flushDue(turn));
         }

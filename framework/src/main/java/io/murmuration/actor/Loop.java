@@ -51,7 +51,10 @@ final class Loop implements Executor {
     private static final ThreadLocal<Shift> CURRENT = new ThreadLocal<>();
 
     /** So many tasks are run before the sockets are looked at again. */
-    private static final int TURN = 16;
+    private static final int TURN = 64;
+
+    /** The same for guests, which take longer. */
+    private static final int GUESTS_TURN = 16;
 
     /**
      * A guest that waits alone lets others go first for so many turns. Where several wait there are many groups, and
@@ -82,6 +85,7 @@ final class Loop implements Executor {
 
     // Of the loop's thread.
     private long turns;
+    private boolean behind;
     private int turnsWithoutGuest;
 
     // Of whoever looks.
@@ -154,6 +158,11 @@ final class Loop implements Executor {
     /** How often what was to be run {@link #soon} has been run. */
     long turns() {
         return turns;
+    }
+
+    /** Whether its last turn was too short for all that waited. On the loop's thread. */
+    boolean isBehind() {
+        return behind;
     }
 
     /** Runs the task each second or so, on the loop's thread. */
@@ -257,12 +266,14 @@ final class Loop implements Executor {
             for (int i = 0; i < TURN; i++) {
                 Runnable next = next();
                 if (next == null) {
+                    behind = false;
                     return true;
                 }
                 if (!run(next)) {
                     return false;
                 }
             }
+            behind = true;
             return true;
         }
 
@@ -277,7 +288,7 @@ final class Loop implements Executor {
             }
             turnsWithoutGuest = 0;
             endTurn();
-            int left = Math.min(waiting, TURN);
+            int left = Math.min(waiting, GUESTS_TURN);
             do {
                 Guest guest = guests.poll();
                 if (guest != null && !run(guest)) {

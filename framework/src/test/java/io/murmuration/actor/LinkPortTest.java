@@ -90,6 +90,30 @@ class LinkPortTest {
         }
     }
 
+    @Test
+    void theOnlyMessageOfALoopThatStaysBehindArrives() {
+        connect();
+        CompletableFuture<Void> arrived = new CompletableFuture<>();
+
+        a.loop.execute(new Runnable() {
+            private boolean sent;
+
+            @Override
+            public void run() {
+                sent = sent || (a.loop.isBehind() && a.send(B, wire("alone")));
+                if (!arrived.isDone()) {
+                    a.loop.execute(this);
+                }
+            }
+        });
+
+        try {
+            assertThat(atB.receiveMessage()).isEqualTo(wire("alone"));
+        } finally {
+            arrived.complete(null);
+        }
+    }
+
     /** A fold may take long, while the heartbeats of other groups leave by the same connection. */
     @Test
     void whatALoopKeepsForTheEndOfItsTurnHoldsNoOtherLoopUp() throws Exception {
