@@ -104,7 +104,7 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
         this.callers = new Callers(Callers.threads(context.getSystem()));
         ClientSettings known = new ClientSettings(
                 group, node, settings.founders(), settings.electionTimeout(), settings.gatewayBytesMax());
-        this.client = new Client(known, new SecureRandom());
+        this.client = new Client(known.among(BusyGroups.of(context.getSystem())), new SecureRandom());
     }
 
     /**

@@ -66,7 +66,9 @@ public final class Node {
      */
     public <S> Replica<S> start(Group<S> group) {
         GroupSettings settings = GroupSettings.from(system.settings().config());
-        SharedMemory.of(system); // Whoever starts a group is told what is wrong with its setting.
+        // Whoever starts a group is told what is wrong with their settings.
+        SharedMemory.of(system);
+        BusyGroups.of(system);
         Codec codec = UserCodec.forGroup(system, group);
         CompletableFuture<Access> gateway = new CompletableFuture<>();
         actor.tell(new NodeActor.StartGroup(

@@ -135,7 +135,7 @@ final class Backlog {
      */
     List<Pending> next(InFlight inFlight) {
         Pending command = firstUnsent();
-        if (command == null) {
+        if (command == null || inFlight.holdsBack(this)) {
             return List.of();
         }
         List<Pending> next = new ArrayList<>();

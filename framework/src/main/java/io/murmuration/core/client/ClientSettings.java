@@ -13,6 +13,7 @@ import java.util.List;
  * @param electionTimeout T
  * @param bytesMax the largest sum of commands that wait for their outcome
  * @param sessionIdle how long a session may be idle before the group drops it
+ * @param crowd the busy groups of this node
  */
 public record ClientSettings(
         String group,
@@ -20,12 +21,13 @@ public record ClientSettings(
         List<String> members,
         Duration electionTimeout,
         long bytesMax,
-        Duration sessionIdle) {
+        Duration sessionIdle,
+        Crowd crowd) {
     /** The hint of {@link #retryAfter} is doubled so often at most; by then it is T anyway. */
     private static final int DOUBLINGS_MAX = 4;
 
     /**
-     * Settings for a group whose sessions live as long as they do by default.
+     * Settings for a group that is alone, and whose sessions live as long as they do by default.
      *
      * @param group the group's name, for sentences
      * @param node this node's name
@@ -34,7 +36,7 @@ public record ClientSettings(
      * @param bytesMax the largest sum of commands that wait for their outcome
      */
     public ClientSettings(String group, String node, List<String> members, Duration electionTimeout, long bytesMax) {
-        this(group, node, members, electionTimeout, bytesMax, ClientRpc.SESSION_IDLE_MAX);
+        this(group, node, members, electionTimeout, bytesMax, ClientRpc.SESSION_IDLE_MAX, Crowd.NONE);
     }
 
     /** Copies the list and checks that there is somebody to ask. */
@@ -43,6 +45,11 @@ public record ClientSettings(
         if (members.isEmpty()) {
             throw new IllegalArgumentException("A group has at least one member; name the members of " + group + ".");
         }
+    }
+
+    /** {@return the same for a group that is one of these} */
+    public ClientSettings among(Crowd others) {
+        return new ClientSettings(group, node, members, electionTimeout, bytesMax, sessionIdle, others);
     }
 
     /** T, in which all waiting is counted. */

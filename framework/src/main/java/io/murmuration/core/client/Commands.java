@@ -56,7 +56,7 @@ final class Commands {
         this.settings = settings;
         this.search = search;
         this.random = random;
-        this.inFlight = new InFlight(settings.tNanos());
+        this.inFlight = new InFlight(settings.tNanos(), settings.crowd());
         life = newLife();
     }
 
@@ -338,7 +338,10 @@ final class Commands {
             String sentence = Sentences.leaderOverloaded(group, request, search, now, after);
             return new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after);
         }
-        return new Effect.Fail(request.number(), Failure.NO_LEADER, Sentences.noLeader(group, request, search, now));
+        String sentence = search.known() && !inFlight.isEmpty()
+                ? Sentences.behindOthers(group, request, search, now)
+                : Sentences.noLeader(group, request, search, now);
+        return new Effect.Fail(request.number(), Failure.NO_LEADER, sentence);
     }
 
     /** Takes back what was not answered in time, so that it is sent again with the same serials. */

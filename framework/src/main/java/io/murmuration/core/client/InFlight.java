@@ -12,6 +12,9 @@ final class InFlight {
     /** The commands that are on their way to the leader. One command always fits. */
     static final int BYTES_MAX = 1 << 20;
 
+    /** Beside so many commands the cost of their round hardly counts: they leave also in a {@link Crowd}. */
+    static final int GATHERED_MAX = Commands.WINDOW / 2;
+
     /**
      * An unanswered message is retried after 1.5 T, or twice the time that answers take, then twice that, up to 6 T.
      */
@@ -22,6 +25,8 @@ final class InFlight {
     /** When each message is no longer waited for. */
     private final Alarms<Batch> retries = new Alarms<>();
 
+    private final Crowd crowd;
+    private int count;
     private long bytes;
     /** The latest message of which something was answered, or 0, and when. */
     private long answered;
@@ -36,12 +41,24 @@ final class InFlight {
 
     private long tookBefore;
 
-    InFlight(long tNanos) {
+    InFlight(long tNanos, Crowd crowd) {
+        this.crowd = crowd;
         this.patienceMin = 3 * tNanos / 2;
     }
 
     boolean isEmpty() {
         return retries.isEmpty();
+    }
+
+    /**
+     * Whether the rest of these commands waits for what is on its way, to leave together (as in Nagle's algorithm, RFC
+     * 896). That is answered or overdue at some time, so no timer is needed.
+     */
+    boolean holdsBack(Backlog open) {
+        return !isEmpty()
+                && open.size() - count < GATHERED_MAX
+                && open.bytes() - bytes < Commands.BATCH_BYTES_MAX
+                && crowd.isDense();
     }
 
     /** Whether commands of this size may leave. */
@@ -67,6 +84,10 @@ final class InFlight {
             command.batch = batch;
             bytes += command.command.size();
         }
+        if (count == 0) {
+            crowd.join();
+        }
+        count += commands.size();
         batch.commands = commands;
         batch.unanswered = commands.size();
         batch.retry = retries.set(batch.retryAt, batch.number, batch);
@@ -93,6 +114,9 @@ final class InFlight {
         }
         command.batch = null;
         bytes -= command.command.size();
+        if (--count == 0) {
+            crowd.leave();
+        }
         batch.unanswered--;
         if (batch.unanswered == 0) {
             retries.cancel(batch.retry);

@@ -92,6 +92,17 @@ final class Sentences {
                 refusal(search));
     }
 
+    static String behindOthers(String group, Request request, LeaderSearch search, long now) {
+        return String.format(
+                Locale.ROOT,
+                "No leader of group %s took this command within %,d ms: %s did not answer earlier commands, behind"
+                        + " which it waited on this node; nothing took effect. Ask again, with more time or less at"
+                        + " once; the status of a replica says what it waits for.",
+                group,
+                millis(now - request.askedAt()),
+                search.node());
+    }
+
     static String notJoined(String group, Request request, long now, String why) {
         return String.format(
                 Locale.ROOT,

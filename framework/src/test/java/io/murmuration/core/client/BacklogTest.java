@@ -16,7 +16,7 @@ class BacklogTest {
     private static final int RETRY_AFTER = 400;
 
     private final Backlog backlog = new Backlog();
-    private final InFlight inFlight = new InFlight(1_000_000_000);
+    private final InFlight inFlight = new InFlight(1_000_000_000, Crowd.NONE);
     private final TreeMap<Long, Pending> all = new TreeMap<>();
     private final TreeMap<Long, Pending> unsent = new TreeMap<>();
     private final TreeMap<Request, Pending> deadlines = new TreeMap<>(Request.BY_DEADLINE);

@@ -91,7 +91,13 @@ class ClientPropertyTest {
             this.group = new FakeGroup(random, (from, answer) -> did(clientReceived(from, answer)), this::tookEffect);
             client = new Client(
                     new ClientSettings(
-                            "bank", "n1", FakeGroup.NODES, Duration.ofMillis(500), 20_000, Duration.ofSeconds(3)),
+                            "bank",
+                            "n1",
+                            FakeGroup.NODES,
+                            Duration.ofMillis(500),
+                            20_000,
+                            Duration.ofSeconds(3),
+                            () -> seed % 2 == 0),
                     new Random(seed));
         }
 

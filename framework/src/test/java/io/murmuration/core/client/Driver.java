@@ -30,13 +30,21 @@ final class Driver {
     }
 
     Driver(long bytesMax) {
+        this(bytesMax, Crowd.NONE);
+    }
+
+    private Driver(long bytesMax, Crowd crowd) {
         ClientSettings settings = new ClientSettings("bank", "n1", List.of("n1", "n2", "n3"), T, bytesMax);
-        client = new Client(settings, new Random(7));
+        client = new Client(settings.among(crowd), new Random(7));
     }
 
     /** A client whose leader is n2, with session 40 open. */
     static Driver inSession() {
-        Driver driver = new Driver();
+        return inSession(Crowd.NONE);
+    }
+
+    static Driver inSession(Crowd crowd) {
+        Driver driver = new Driver(1 << 24, crowd);
         driver.joined();
         driver.ask(Duration.ofHours(1));
         ClientRpc.Open open = driver.sent(ClientRpc.Open.class);

@@ -43,7 +43,9 @@ final class GatewayShell implements Effect.Port {
                 group.founders(),
                 group.electionTimeout(),
                 limits.gatewayBytesMax(),
-                limits.machine().sessions().idle());
+                limits.machine().sessions().idle(),
+                // Far fewer groups than in production make a crowd here, and it comes and goes.
+                () -> node.host().several() && Math.floorMod(node.nanos() / Mix.SECOND, 4) != 0);
         return new GatewayShell(node, new Client(known, random), group.codec());
     }
 

@@ -1,0 +1,135 @@
+package io.murmuration.core.client;
+
+import static io.murmuration.core.client.Driver.T;
+import static io.murmuration.core.client.Driver.commandOf;
+import static io.murmuration.core.client.Driver.millis;
+import static io.murmuration.core.client.Driver.serials;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.model.ClientRpc.Propose;
+import io.murmuration.core.model.ClientRpc.Refusal;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A client among many that are busy, with serial 2 under way. */
+class CrowdTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    private final Counting crowd = new Counting();
+    private final Driver driver = Driver.inSession(crowd);
+    private Propose first;
+
+    private static final class Counting implements Crowd {
+        boolean dense = true;
+        int joined;
+
+        @Override
+        public boolean isDense() {
+            return dense;
+        }
+
+        @Override
+        public void join() {
+            joined++;
+        }
+
+        @Override
+        public void leave() {
+            joined--;
+        }
+    }
+
+    @BeforeEach
+    void theFirstLeavesAtOnce() {
+        driver.ask(LONG);
+        first = driver.sent(Propose.class);
+    }
+
+    @Test
+    void whatIsAskedMeanwhileLeavesTogetherWithTheAnswer() {
+        driver.ask(LONG);
+        driver.ask(LONG);
+        assertThat(driver.targets()).isEmpty();
+
+        driver.outcome("n2", first, 2);
+
+        assertThat(serials(driver.sent(Propose.class))).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void nothingWaitsAmongFew() {
+        crowd.dense = false;
+
+        driver.ask(LONG);
+
+        assertThat(serials(driver.sent(Propose.class))).containsExactly(3L);
+    }
+
+    @Test
+    void manyCommandsDoNotWait() {
+        for (int i = 0; i <= InFlight.GATHERED_MAX; i++) {
+            driver.ask(LONG);
+        }
+
+        assertThat(driver.sent(Propose.class).proposals()).hasSize(InFlight.GATHERED_MAX);
+    }
+
+    @Test
+    void aFullMessageDoesNotWait() {
+        for (int i = 0; i < 3; i++) {
+            driver.ask(commandOf(50 << 10), LONG);
+        }
+
+        assertThat(serials(driver.sent(Propose.class))).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void whatWaitsLeavesWithTheRetryOfALostMessage() {
+        driver.ask(LONG);
+
+        driver.pass(T.multipliedBy(2));
+
+        assertThat(serials(driver.sent(Propose.class))).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void whatWaitsGoesToANewLeaderAtOnce() {
+        driver.ask(LONG);
+
+        driver.leaderIs(2, "n3");
+
+        assertThat(serials(driver.sent(Propose.class))).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void whoGivesUpMeanwhileIsToldWhatItWaitedFor() {
+        driver.ask(millis(100));
+
+        driver.pass(millis(100));
+
+        Effect.Fail failed = driver.failed();
+        assertThat(failed.failure()).isEqualTo(Failure.NO_LEADER);
+        assertThat(failed.sentence()).contains("n2 did not answer earlier commands", "100 ms", "nothing took effect");
+    }
+
+    @Test
+    void countsOnceAndOnlyWhileSomethingIsUnderWay() {
+        crowd.dense = false;
+        driver.ask(LONG);
+        Propose second = driver.sent(Propose.class);
+        assertThat(crowd.joined).isOne();
+
+        driver.outcome("n2", first, 2);
+        assertThat(crowd.joined).isOne();
+
+        driver.refuse("n2", second, Refusal.OVERLOADED, "n2", true);
+        assertThat(crowd.joined).isZero();
+
+        driver.pass(T.multipliedBy(5));
+        assertThat(crowd.joined).isOne();
+
+        driver.did(driver.client.close("It is stopped.", driver.now));
+        assertThat(crowd.joined).isZero();
+    }
+}
