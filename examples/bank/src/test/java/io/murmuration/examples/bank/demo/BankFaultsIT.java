@@ -45,7 +45,10 @@ class BankFaultsIT {
     private static final int BETWEEN = 500;
     private static final int ROWS = 100_000;
     private static final Duration GAP_MAX = Duration.ofMillis(1500);
-    private static final Duration ROW_WITHIN = Duration.ofSeconds(60);
+
+    /** A payment is open while all nodes start anew, so it waits longer than they may take for that. */
+    private static final Duration ROW_WITHIN = FleetFixture.READY_WITHIN.plusSeconds(60);
+
     private static final Duration TRY = Duration.ofSeconds(2);
     private static final Duration CAUGHT_UP_WITHIN = Duration.ofSeconds(30);
 
