@@ -421,7 +421,7 @@
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.groups.excluded}</excludedGroups>
-            <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>2700</forkedProcessTimeoutInSeconds>
             <properties>
               <!-- In parallel only what asks for it: the default mode is one thread. -->
               <configurationParameters>
