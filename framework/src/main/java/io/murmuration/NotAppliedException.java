@@ -64,6 +64,7 @@ public abstract sealed class NotAppliedException extends MurmurationException {
 
     /**
      * No leader was found within the deadline: a majority of the group cannot be reached, or an election is going on.
+     * Or a command never left this node, since the leader did not answer those before it.
      */
     public static final class NoLeader extends NotAppliedException {
         private static final long serialVersionUID = 1L;
