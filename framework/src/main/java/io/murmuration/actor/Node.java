@@ -92,6 +92,7 @@ public final class Node {
      */
     public GroupClient client(String group, Class<?> commands, @Nullable Class<?> queries) {
         GroupSettings settings = clientSettings();
+        BusyGroups.of(system); // A wrong setting fails here, and not in the Gateway.
         List<Class<?>> asked = SealedTypes.members(commands);
         Codec codec =
                 UserCodec.forClient(system, group, asked, queries == null ? List.of() : SealedTypes.members(queries));

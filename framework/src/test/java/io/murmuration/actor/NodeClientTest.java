@@ -112,6 +112,19 @@ class NodeClientTest {
     }
 
     @Test
+    void refusesAWrongSettingOfItsGateway() {
+        ActorTestKit wrong = ActorTestKit.create(
+                ConfigFactory.parseString(BusyGroups.KEY + " = -1").withFallback(config()));
+        try {
+            assertThatThrownBy(() -> Murmuration.get(wrong.system()).client("bank", Change.class))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining(BusyGroups.KEY);
+        } finally {
+            wrong.shutdownTestKit();
+        }
+    }
+
+    @Test
     void aStartedGroupsClientIsItsReplica() {
         ActorTestKit member = ActorTestKit.create(
                 ConfigFactory.parseString("murmuration.members = [n1]").withFallback(config()));
