@@ -2,6 +2,8 @@ package io.murmuration.benchmarks;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.benchmarks.CounterCluster.From;
+import io.murmuration.benchmarks.CounterCluster.Setup;
+import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -11,10 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -29,7 +31,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Measures a counter on some processes of this machine, each with a journal that really forces."
-                + " \"run journal\" measures the journal alone, \"run rules\" single steps.")
+                + " \"run journal\" measures the journal alone, \"run rules\" single steps,"
+                + " \"run outage\" a node that goes, \"run compare\" other systems beside this one.")
 final class CounterBenchmark implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -45,9 +48,15 @@ final class CounterBenchmark implements Callable<Integer> {
 
     @Option(
             names = "--from",
-            description = "Whose process makes the load: client (a process without a replica), leader or follower"
-                    + " (default ${DEFAULT-VALUE}).")
-    private String from = "client";
+            split = ",",
+            description = "Whose process makes the load: client (a process without a replica), leader, follower, or"
+                    + " all nodes; several in turn (default client).")
+    private List<From> from = List.of(From.CLIENT);
+
+    @Option(
+            names = "--together",
+            description = "The clusters of --nodes and --groups all run, and take turns under load.")
+    private boolean together;
 
     @Option(names = "--operations", split = ",", description = Operation.KNOWN + " (default ${DEFAULT-VALUE}).")
     private List<String> operations = List.of("add", "read", "local", "mix");
@@ -145,33 +154,53 @@ final class CounterBenchmark implements Callable<Integer> {
     }
 
     private void measureAll(List<Operation> asked, List<Window> windows, PrintWriter out) throws Exception {
+        List<Setup> setups = new ArrayList<>();
         for (int count : nodes()) {
             for (int shared : groups) {
-                CounterCluster.Setup setup = new CounterCluster.Setup(
-                        count, shared, From.valueOf(from.toUpperCase(Locale.ROOT)), folder, jvmOptions(), settings);
-                try (CounterCluster cluster = new CounterCluster(setup)) {
-                    cluster.run(() -> {
-                        warmUp(cluster, asked);
-                        for (int pass = 0; pass < repeat(); pass++) {
-                            pass(cluster, setup, asked, windows, out);
-                        }
-                    });
-                }
+                setups.add(new Setup(count, shared, from.contains(From.CLIENT), folder, jvmOptions(), settings));
             }
+        }
+        for (List<Setup> atOnce :
+                together ? List.of(setups) : setups.stream().map(List::of).toList()) {
+            List<CounterCluster> running = new ArrayList<>();
+            withAll(atOnce, running, asked, () -> {
+                for (int pass = 0; pass < repeat(); pass++) {
+                    for (Load load : loads(asked, payloads())) {
+                        for (CounterCluster cluster : running) {
+                            measure(cluster, load, seconds).forEach(window -> keep(window, windows, out));
+                        }
+                    }
+                }
+            });
+        }
+    }
+
+    /** Starts one after the other and warms it up; all of them end behind the body. */
+    private void withAll(List<Setup> setups, List<CounterCluster> running, List<Operation> asked, JvmCluster.Body body)
+            throws Exception {
+        if (running.size() == setups.size()) {
+            body.run();
+            return;
+        }
+        try (CounterCluster cluster = new CounterCluster(setups.get(running.size()))) {
+            running.add(cluster);
+            cluster.run(() -> {
+                warmUp(cluster, asked);
+                withAll(setups, running, asked, body);
+            });
         }
     }
 
     private List<Operation> checked() {
-        require(
-                List.of("client", "leader", "follower").contains(from),
-                "--from is " + from + "; it must be client, leader or follower.");
         require(nodes().stream().allMatch(count -> count > 0 && count <= 9), "--nodes must be 1 to 9.");
         require(groups.stream().allMatch(count -> count > 0), "--groups must be positive.");
         require(
-                from.equals("client") || groups.stream().allMatch(count -> count == 1),
-                "Several groups have several leaders; leave --from out.");
+                List.of(From.CLIENT, From.ALL).containsAll(from)
+                        || groups.stream().allMatch(count -> count == 1),
+                "Several groups have several leaders; say --from client or --from all.");
         require(
-                nodes().stream().allMatch(count -> count > 1) || from.equals("leader"),
+                nodes().stream().allMatch(count -> count > 1)
+                        || List.of(From.LEADER, From.ALL).containsAll(from),
                 "One node alone has no follower; say --from leader.");
         require(outstanding.stream().allMatch(open -> open > 0), "--outstanding must be positive.");
         require(payloads().stream().allMatch(bytes -> bytes >= 0), "--payloads must not be negative.");
@@ -208,42 +237,26 @@ final class CounterBenchmark implements Callable<Integer> {
 
     /** By the work that is measured: what is compiled for small batches is not what large ones need. */
     private void warmUp(CounterCluster cluster, List<Operation> asked) throws Exception {
-        int parts = asked.size() * outstanding.size() * (half ? 2 : 1);
-        Duration part = Duration.ofMillis((long) (warmUp * 1_000 / parts));
-        int payload = payloads().get(0);
-        for (Operation operation : asked) {
-            for (int open : outstanding) {
-                JvmNode process = cluster.asking(operation, cluster.leader());
-                Recorder.Measured whole = cluster.load(process, operation, open, payload, part);
-                if (half) {
-                    Recorder.Measured unused =
-                            cluster.load(process, operation, Math.round(whole.perSecond()) / 2, payload, part);
-                }
-            }
+        List<Load> loads = loads(asked, payloads().subList(0, 1));
+        for (Load load : loads) {
+            List<Window> unused = measure(cluster, load, warmUp / loads.size() / (half ? 2 : 1));
         }
     }
 
+    /** What any cluster may be asked in a window. */
+    private record Load(From from, Operation operation, int payload, int open) {}
+
     /** What has no commands is the same with any payload. */
-    private void pass(
-            CounterCluster cluster,
-            CounterCluster.Setup setup,
-            List<Operation> asked,
-            List<Window> windows,
-            PrintWriter out)
-            throws Exception {
+    private List<Load> loads(List<Operation> asked, List<Integer> sizes) {
+        List<Load> loads = new ArrayList<>();
         for (Operation operation : asked) {
-            for (int payload : operation.writes() ? payloads() : List.of(0)) {
+            for (int payload : operation.writes() ? sizes : List.of(0)) {
                 for (int open : outstanding) {
-                    Window.Work work =
-                            new Window.Work(setup.nodes(), setup.groups(), operation.name(), payload, open, false);
-                    Window window = measure(cluster, operation, work, 0);
-                    keep(window, windows, out);
-                    if (half) {
-                        keep(measure(cluster, operation, work.halved(), window.perSecond() / 2), windows, out);
-                    }
+                    from.forEach(who -> loads.add(new Load(who, operation, payload, open)));
                 }
             }
         }
+        return loads;
     }
 
     private static void keep(Window window, List<Window> windows, PrintWriter out) {
@@ -254,15 +267,27 @@ final class CounterBenchmark implements Callable<Integer> {
         }
     }
 
-    private Window measure(CounterCluster cluster, Operation operation, Window.Work work, long perSecond)
-            throws Exception {
+    private List<Window> measure(CounterCluster cluster, Load load, double length) throws Exception {
+        Duration time = Duration.ofMillis((long) (length * 1_000));
+        Window whole = window(cluster, load, time, 0);
+        return half ? List.of(whole, window(cluster, load, time, Math.max(1, whole.perSecond() / 2))) : List.of(whole);
+    }
+
+    private Window window(CounterCluster cluster, Load load, Duration time, long perSecond) throws Exception {
+        Setup setup = cluster.setup();
+        Window.Work work = new Window.Work(
+                setup.nodes(),
+                setup.groups(),
+                load.from().toString(),
+                load.operation().name(),
+                load.payload(),
+                load.open(),
+                perSecond > 0);
         String leader = cluster.leader();
-        JvmNode asking = cluster.asking(operation, leader);
+        List<JvmNode> asking = cluster.asking(load.from(), load.operation(), leader);
         CpuTimes before = CpuTimes.now(cluster.processes());
-        Duration time = Duration.ofMillis((long) (seconds * 1_000));
-        Recorder.Measured measured = perSecond == 0
-                ? cluster.load(asking, operation, work.outstanding(), work.payloadBytes(), time)
-                : cluster.load(asking, operation, perSecond, work.payloadBytes(), time);
+        Recorder.Measured measured =
+                CounterCluster.load(asking, load.operation(), load.open(), load.payload(), time, perSecond);
         CpuTimes after = CpuTimes.now(cluster.processes());
         Map<String, Double> cpu = new LinkedHashMap<>();
         List<Duration> used = after.since(before);
@@ -273,15 +298,15 @@ final class CounterBenchmark implements Callable<Integer> {
         long stolen = after.stolenPercent(before);
         return new Window(
                 work,
-                asking.name(),
+                asking.stream().map(JvmNode::name).collect(Collectors.joining(",")),
                 leader,
                 Math.round(measured.perSecond()),
                 measured.failures(),
                 measured.failure(),
-                measured.p50(),
-                measured.p99(),
-                measured.p999(),
-                measured.max(),
+                measured.percentile(50),
+                measured.percentile(99),
+                measured.percentile(99.9),
+                measured.percentile(100),
                 cpu,
                 others,
                 stolen,
@@ -308,7 +333,7 @@ final class CounterBenchmark implements Callable<Integer> {
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("benchmark", "counter");
         report.put("machine", machine());
-        report.put("from", from);
+        report.put("together", together);
         report.put("seconds", seconds);
         report.put("warmUp", warmUp);
         report.put("othersMax", othersMax);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ final class CounterCluster implements AutoCloseable {
     private static final String CLIENT = "client";
 
     private final JvmCluster cluster;
-    private final From from;
+    private final Setup setup;
     private final List<JvmNode> nodes = new ArrayList<>();
     private final @Nullable JvmNode client;
 
@@ -32,7 +33,14 @@ final class CounterCluster implements AutoCloseable {
         /** The leader's. */
         LEADER,
         /** A follower's. */
-        FOLLOWER
+        FOLLOWER,
+        /** Those of all nodes, each its share. */
+        ALL;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /**
@@ -40,17 +48,17 @@ final class CounterCluster implements AutoCloseable {
      *
      * @param nodes how many nodes there are
      * @param groups how many groups each of them has
-     * @param from whose process makes the load
+     * @param client whether there is a process without a replica
      * @param folder on the disk to measure
      * @param jvm options of the JVMs
      * @param settings settings of the nodes and the client
      */
-    record Setup(int nodes, int groups, From from, Path folder, List<String> jvm, Map<String, String> settings) {}
+    record Setup(int nodes, int groups, boolean client, Path folder, List<String> jvm, Map<String, String> settings) {}
 
     CounterCluster(Setup setup) {
         cluster = JvmCluster.createIn(setup.folder());
         cluster.options(setup.jvm().toArray(String[]::new));
-        from = setup.from();
+        this.setup = setup;
         List<Integer> ports = FreePorts.take(setup.nodes() + 1);
         List<String> names = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
@@ -61,7 +69,7 @@ final class CounterCluster implements AutoCloseable {
         for (String name : names) {
             nodes.add(cluster.node(name, CounterNode.class, options(name, names, addresses, setup)));
         }
-        if (from == From.CLIENT) {
+        if (setup.client()) {
             addresses.add(CLIENT + "=127.0.0.1:" + ports.get(0));
             client = cluster.node(CLIENT, CounterClient.class, options(CLIENT, names, addresses, setup));
         } else {
@@ -104,15 +112,22 @@ final class CounterCluster implements AutoCloseable {
         return Stream.concat(cluster.nodes().stream().map(JvmNode::handle), Stream.of(ProcessHandle.current()));
     }
 
-    /** The process that makes load of this kind: without a replica there is nothing to be read locally. */
-    JvmNode asking(Operation operation, String leader) {
-        if (client != null && !operation.local()) {
-            return client;
-        }
-        return nodes.stream()
-                .filter(node -> (from == From.LEADER) == node.name().equals(leader))
-                .findFirst()
-                .orElseThrow();
+    Setup setup() {
+        return setup;
+    }
+
+    /** The processes that make load of this kind: without a replica there is nothing to be read locally. */
+    List<JvmNode> asking(From from, Operation operation, String leader) {
+        return switch (from) {
+            case CLIENT -> operation.local() ? asking(From.FOLLOWER, operation, leader) : List.of(client());
+            case LEADER -> List.of(node(leader));
+            case FOLLOWER ->
+                nodes.stream()
+                        .filter(node -> !node.name().equals(leader))
+                        .limit(1)
+                        .toList();
+            case ALL -> nodes();
+        };
     }
 
     /** A node by its name. */
@@ -133,16 +148,24 @@ final class CounterCluster implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
-    /** A closed loop. */
-    Recorder.Measured load(JvmNode process, Operation operation, int open, int payload, Duration time)
+    /** Shared among processes: so many requests are open, or, unless that is 0, so many are made per second. */
+    static Recorder.Measured load(
+            List<JvmNode> processes, Operation operation, int open, int payload, Duration time, long perSecond)
             throws Exception {
-        return measured(process.ask(CounterLoad.request(operation, open, payload, time, 0)), time);
-    }
-
-    /** Requests at fixed times. */
-    Recorder.Measured load(JvmNode process, Operation operation, long perSecond, int payload, Duration time)
-            throws Exception {
-        return measured(process.ask(CounterLoad.request(operation, 0, payload, time, perSecond)), time);
+        int count = processes.size();
+        List<CompletableFuture<String>> loads = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            // These shares add up to the whole, also where it cannot be divided evenly.
+            int share = perSecond == 0 ? (open + i) / count : 0;
+            loads.add(processes
+                    .get(i)
+                    .ask(CounterLoad.request(operation, share, payload, time, (perSecond + i) / count)));
+        }
+        Recorder.Measured all = measured(loads.get(0), time);
+        for (CompletableFuture<String> load : loads.subList(1, count)) {
+            all = all.and(measured(load, time));
+        }
+        return all;
     }
 
     /** What came out of a load that takes so long. */

@@ -207,8 +207,8 @@ final class JournalBenchmark implements Callable<Integer> {
                 work.writers(),
                 work.batch(),
                 payload,
-                Rate.of(measured.perSecond() * work.batch(), measured.p50(), measured.p99()),
-                Rate.of(engine.perSecond() * work.batch(), engine.p50(), engine.p99()),
+                Rate.of(measured.perSecond() * work.batch(), measured.percentile(50), measured.percentile(99)),
+                Rate.of(engine.perSecond() * work.batch(), engine.percentile(50), engine.percentile(99)),
                 Rate.of(bare.perSecond() * work.forcedTogether(), bare.p50(), bare.p99()),
                 measured.failures() + engine.failures());
     }

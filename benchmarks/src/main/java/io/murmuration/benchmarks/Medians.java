@@ -34,7 +34,7 @@ record Medians(
         long p99,
         long p999,
         double cpuMicros) {
-    private static final String COLUMNS = "%5s %6s %-7s %7s %6s %10s %19s %9s %9s %9s %9s  %s";
+    private static final String COLUMNS = "%5s %6s %-7s %7s %6s %-11s %10s %19s %9s %9s %9s %9s  %s";
 
     static final String HEAD = String.format(
             Locale.ROOT,
@@ -44,6 +44,7 @@ record Medians(
             "what",
             "bytes",
             "open",
+            "by",
             "per second",
             "from - to",
             "p50 us",
@@ -94,6 +95,7 @@ record Medians(
                 work.operation(),
                 work.payloadBytes(),
                 work.open(),
+                work.by(),
                 perSecond,
                 perSecondMin + " - " + perSecondMax,
                 p50,

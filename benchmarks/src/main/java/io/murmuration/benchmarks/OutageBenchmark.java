@@ -41,7 +41,8 @@ final class OutageBenchmark implements Callable<Integer> {
     @Option(
             names = "--how",
             description = "kill: the leader's process ends (SIGKILL); stop: it stands still (SIGSTOP); back: a follower"
-                    + " that was killed comes back (default ${DEFAULT-VALUE}).")
+                    + " that was killed comes back; wake: a follower that stood still goes on, so that no JVM"
+                    + " starts meanwhile (default ${DEFAULT-VALUE}).")
     private String how = "kill";
 
     @Option(names = "--times", description = "How often (default ${DEFAULT-VALUE}).")
@@ -53,13 +54,15 @@ final class OutageBenchmark implements Callable<Integer> {
     @Option(names = "--payload", description = "Bytes of padding in each command (default ${DEFAULT-VALUE}).")
     private int payload = 64;
 
-    @Option(names = "--away", description = "back: seconds for which the follower is gone (default ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--away",
+            description = "back, wake: seconds for which the follower is gone (default ${DEFAULT-VALUE}).")
     private int away = 60;
 
     @Option(
             names = "--seconds",
-            description = "Seconds of load around each outage, which comes when a quarter has passed; back: before and"
-                    + " after the return (default ${DEFAULT-VALUE}).")
+            description = "Seconds of load around each outage, which comes when a quarter has passed; back, wake:"
+                    + " before and after the return (default ${DEFAULT-VALUE}).")
     private int seconds = 8;
 
     @Option(names = "--warm-up", description = "Seconds of load before the first time (default ${DEFAULT-VALUE}).")
@@ -95,8 +98,9 @@ final class OutageBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (!List.of("kill", "stop", "back").contains(how)) {
-            throw new ParameterException(spec.commandLine(), "--how is " + how + "; it must be kill, stop or back.");
+        if (!List.of("kill", "stop", "back", "wake").contains(how)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--how is " + how + "; it must be kill, stop, back or wake.");
         }
         if (times < 1 || outstanding < 1 || payload < 0 || away < 1 || seconds < 1) {
             throw new ParameterException(
@@ -105,13 +109,12 @@ final class OutageBenchmark implements Callable<Integer> {
         }
         List<String> options = new ArrayList<>(List.of("-Xmx" + heap, "-Djava.net.preferIPv4Stack=true"));
         options.addAll(jvm);
-        CounterCluster.Setup setup =
-                new CounterCluster.Setup(3, 1, CounterCluster.From.CLIENT, folder, options, settings);
+        CounterCluster.Setup setup = new CounterCluster.Setup(3, 1, true, folder, options, settings);
         PrintWriter out = spec.commandLine().getOut();
         try (CounterCluster cluster = new CounterCluster(setup)) {
             cluster.run(() -> {
                 load(cluster, Duration.ofSeconds(warmUp));
-                if (how.equals("back")) {
+                if (how.equals("back") || how.equals("wake")) {
                     comeBack(cluster, out);
                 } else {
                     silence(cluster, out);
@@ -123,7 +126,27 @@ final class OutageBenchmark implements Callable<Integer> {
 
     /** The client makes it, whoever leads. */
     private Recorder.Measured load(CounterCluster cluster, Duration time) throws Exception {
-        return cluster.load(cluster.client(), ADD, outstanding, payload, time);
+        return CounterCluster.load(List.of(cluster.client()), ADD, outstanding, payload, time, 0);
+    }
+
+    private boolean kills() {
+        return how.equals("kill") || how.equals("back");
+    }
+
+    private void takeAway(JvmNode node) {
+        if (kills()) {
+            node.kill();
+        } else {
+            node.pause();
+        }
+    }
+
+    private void bringBack(JvmNode node) {
+        if (kills()) {
+            node.begin();
+        } else {
+            node.resume();
+        }
     }
 
     /** The longest time without an answer while the leader is gone. */
@@ -135,11 +158,7 @@ final class OutageBenchmark implements Callable<Integer> {
             CompletableFuture<String> load =
                     cluster.client().ask(CounterLoad.request(ADD, outstanding, payload, time, 0));
             TimeUnit.MILLISECONDS.sleep(time.toMillis() / 4);
-            if (how.equals("kill")) {
-                leader.kill();
-            } else {
-                leader.pause();
-            }
+            takeAway(leader);
             Recorder.Measured measured = CounterCluster.measured(load, time);
             gaps.add(measured.gap() / 1e3);
             out.printf(
@@ -152,11 +171,8 @@ final class OutageBenchmark implements Callable<Integer> {
                     measured.seconds(),
                     measured.failures(),
                     measured.failures() > 0 ? ": " + measured.failure() : "");
-            if (how.equals("kill")) {
-                leader.start();
-            } else {
-                leader.resume();
-            }
+            bringBack(leader);
+            leader.awaitReady(Duration.ofSeconds(PATIENCE_SECONDS));
             // What was restarted catches up, and runs warm.
             load(cluster, Duration.ofSeconds(warmUp));
         }
@@ -178,32 +194,33 @@ final class OutageBenchmark implements Callable<Integer> {
                     .filter(node -> !node.name().equals(leader))
                     .findFirst()
                     .orElseThrow();
-            follower.kill();
+            takeAway(follower);
             long missed = load(cluster, Duration.ofSeconds(away)).answers();
             Recorder.Measured without = load(cluster, time);
             missed += without.answers();
             long started = System.nanoTime();
-            follower.begin();
+            bringBack(follower);
             long worst = 0;
             long answers = 0;
             Catching catching = new Catching(cluster, leader, follower, started);
-            while (!catching.done()) {
+            do {
                 Recorder.Measured window = load(cluster, SHORT);
-                worst = Math.max(worst, window.p99());
+                worst = Math.max(worst, window.percentile(99));
                 answers += window.answers();
-            }
+            } while (!catching.done());
             Recorder.Measured after = load(cluster, time);
             out.printf(
                     Locale.ROOT,
-                    "back %s: ready after %.1f s, caught up after %.1f s; p99 without it %.1f ms, the worst"
+                    "%s %s: ready after %.1f s, caught up after %.1f s; p99 without it %.1f ms, the worst"
                             + " second meanwhile %.1f ms, afterwards %.1f ms; %,d commands while it was"
                             + " away, %,d more meanwhile%n",
+                    how,
                     follower.name(),
                     catching.readySeconds,
                     catching.caughtUpSeconds,
-                    without.p99() / 1e3,
+                    without.percentile(99) / 1e3,
                     worst / 1e3,
-                    after.p99() / 1e3,
+                    after.percentile(99) / 1e3,
                     missed,
                     answers);
         }

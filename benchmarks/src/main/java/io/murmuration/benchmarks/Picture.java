@@ -81,7 +81,10 @@ final class Picture {
                 int groups = each.work().groups();
                 String name = each.work().operation()
                         + (bytes == 0 ? "" : ", " + bytes + " B")
-                        + (groups == 1 ? "" : ", " + groups + " groups");
+                        + (groups == 1 ? "" : ", " + groups + " groups")
+                        + (each.work().by().equals("client")
+                                ? ""
+                                : ", from " + each.work().by());
                 lines.computeIfAbsent(name, any -> new ArrayList<>()).add(each);
             }
         }

@@ -1,17 +1,23 @@
 package io.murmuration.benchmarks;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.zip.DataFormatException;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /** What becomes of the requests of one load. Thread-safe. */
 final class Recorder {
     private static final long LONGEST_MICROS = TimeUnit.MINUTES.toMicros(5);
+    private static final int DIGITS = 3;
 
     private final long start = System.nanoTime();
-    private final Histogram micros = new ConcurrentHistogram(LONGEST_MICROS, 3);
+    private final Histogram micros = new ConcurrentHistogram(LONGEST_MICROS, DIGITS);
     private final AtomicLong failures = new AtomicLong();
     private final AtomicLong lastAnswer = new AtomicLong(start);
     private final LongAccumulator gapNanos = new LongAccumulator(Math::max, 0);
@@ -20,28 +26,52 @@ final class Recorder {
     /**
      * What came out.
      *
-     * @param answers how many requests were answered
-     * @param failures how many failed
+     * @param failures how many requests failed
      * @param failure what the last of these said
      * @param seconds how long it took
-     * @param p50 median latency in microseconds
-     * @param p99 99 of 100 took at most so many microseconds
-     * @param p999 999 of 1,000 took at most so many microseconds
-     * @param max the longest took so many microseconds
+     * @param micros latencies in microseconds
      * @param gap the longest time without an answer, in microseconds
      */
-    record Measured(
-            long answers,
-            long failures,
-            String failure,
-            double seconds,
-            long p50,
-            long p99,
-            long p999,
-            long max,
-            long gap) {
+    record Measured(long failures, String failure, double seconds, Latencies micros, long gap) {
+        long answers() {
+            return micros.all().getTotalCount();
+        }
+
         double perSecond() {
-            return answers / seconds;
+            return answers() / seconds;
+        }
+
+        /** So many of a hundred took at most so many microseconds. */
+        long percentile(double percent) {
+            return micros.all().getValueAtPercentile(percent);
+        }
+
+        /** With a load that ran at the same time. The gap is the longest that either of them felt. */
+        Measured and(Measured other) {
+            Histogram both = new Histogram(LONGEST_MICROS, DIGITS);
+            both.add(micros.all());
+            both.add(other.micros.all());
+            return new Measured(
+                    failures + other.failures,
+                    other.failures > 0 ? other.failure : failure,
+                    Math.max(seconds, other.seconds),
+                    new Latencies(both),
+                    Math.max(gap, other.gap));
+        }
+    }
+
+    /** All of them leave their process: percentiles of several processes cannot be added. */
+    record Latencies(Histogram all) {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        static Latencies of(byte[] bytes) throws DataFormatException {
+            return new Latencies(Histogram.decodeFromCompressedByteBuffer(ByteBuffer.wrap(bytes), LONGEST_MICROS));
+        }
+
+        @JsonValue
+        byte[] bytes() {
+            ByteBuffer bytes = ByteBuffer.allocate(all.getNeededByteBufferCapacity());
+            int length = all.encodeIntoCompressedByteBuffer(bytes);
+            return Arrays.copyOf(bytes.array(), length);
         }
     }
 
@@ -67,14 +97,6 @@ final class Recorder {
         long now = System.nanoTime();
         gapNanos.accumulate(now - lastAnswer.get());
         return new Measured(
-                micros.getTotalCount(),
-                failures.get(),
-                failure,
-                (now - start) / 1e9,
-                micros.getValueAtPercentile(50),
-                micros.getValueAtPercentile(99),
-                micros.getValueAtPercentile(99.9),
-                micros.getMaxValue(),
-                gapNanos.get() / 1_000);
+                failures.get(), failure, (now - start) / 1e9, new Latencies(micros), gapNanos.get() / 1_000);
     }
 }

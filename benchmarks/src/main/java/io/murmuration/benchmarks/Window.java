@@ -9,7 +9,7 @@ import java.util.Map;
  * What one window of time has shown, as it goes into the report.
  *
  * @param work what was done
- * @param askedOn the process that made the load
+ * @param askedOn the processes that made the load
  * @param leader the leader's name before the window
  * @param perSecond answers per second
  * @param failures requests that failed
@@ -38,7 +38,7 @@ record Window(
         long othersPercent,
         long stolenPercent,
         boolean disturbed) {
-    private static final String COLUMNS = "%5s %6s %-7s %7s %6s %-6s %10s %9s %9s %9s %9s %7s  %-42s %s";
+    private static final String COLUMNS = "%5s %6s %-7s %7s %6s %-11s %10s %9s %9s %9s %9s %7s  %-42s %s";
 
     static final String HEAD = String.format(
             Locale.ROOT,
@@ -63,16 +63,13 @@ record Window(
      *
      * @param nodes how many nodes there are
      * @param groups how many groups share the load
+     * @param by whose process makes the load; in a comparison, which system carries it
      * @param operation what is asked
      * @param payloadBytes the padding of a command; 0 if there are no commands
      * @param outstanding how many requests are open at any time
      * @param half whether half as many requests as that carried out are made per second, at fixed times
      */
-    record Work(int nodes, int groups, String operation, int payloadBytes, int outstanding, boolean half) {
-        Work halved() {
-            return new Work(nodes, groups, operation, payloadBytes, outstanding, true);
-        }
-
+    record Work(int nodes, int groups, String by, String operation, int payloadBytes, int outstanding, boolean half) {
         /** As it stands in a table. */
         String open() {
             return outstanding + (half ? "/2" : "");

@@ -90,6 +90,18 @@ final class CounterBenchmarkIT {
     }
 
     @Test
+    void letsClustersAndThoseWhoAskThemTakeTurns() throws Exception {
+        JsonNode report = run("--nodes=1,2", "--together", "--from=leader,all", "--operations=read", "--outstanding=1");
+
+        assertThat(report.get("windows"))
+                .allSatisfy(CounterBenchmarkIT::isWhole)
+                .map(window -> window.get("nodes") + " " + window.get("by").asText())
+                .containsExactly("1 leader", "2 leader", "1 all", "2 all");
+        assertThat(report.at("/windows/1/askedOn")).isEqualTo(report.at("/windows/1/leader"));
+        assertThat(report.at("/windows/3/askedOn").asText()).isEqualTo("n1,n2");
+    }
+
+    @Test
     void refusesAnOperationThatItDoesNotKnow() {
         StringWriter errors = new StringWriter();
 

@@ -36,7 +36,7 @@ final class OutageBenchmarkIT {
     @Test
     void refusesAnOutageThatItDoesNotKnow() {
         assertThat(run("--how=flood")).isEqualTo(2);
-        assertThat(out.toString()).contains("--how is flood; it must be kill, stop or back.");
+        assertThat(out.toString()).contains("--how is flood; it must be kill, stop, back or wake.");
     }
 
     private int run(String... options) {
