@@ -1,0 +1,154 @@
+package io.murmuration.benchmarks;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.benchmarks.Driver.Load;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Murmuration beside one other system at a time. Both run and take turns under load, since the speed of a machine may
+ * change by the minute; with more than two, those that wait would take too much of it.
+ */
+@Command(
+        name = "run compare",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        showDefaultValues = true,
+        description = "Measures Murmuration and other systems in turn, three nodes each.")
+final class Comparison implements Callable<Integer> {
+    private static final String OURS = "murmuration";
+    private static final int PORTS_EACH = 100;
+    private static final List<Load> LOADS = List.of(
+            new Load("add", 1, 64),
+            new Load("add", 64, 64),
+            new Load("add", 256, 64),
+            new Load("add", 64, 1024),
+            new Load("read", 64, 0));
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(names = "--with", split = ",", description = "The other systems, as the driver names them.")
+    private List<String> with = List.of("jgroups", "aeron", "jraft", "ratis", "etcd");
+
+    @Option(names = "--seconds", description = "Length of a window.")
+    private int seconds = 3;
+
+    @Option(names = "--warm-up", description = "Seconds of load for each system before its first window.")
+    private int warmUp = 120;
+
+    @Option(names = "--repeat", description = "Windows of each kind.")
+    private int repeat = 5;
+
+    @Option(names = "--others-max", description = "Other load, in percent of one core, above which a window is marked.")
+    private long othersMax = 10;
+
+    @Option(names = "--port", description = "The first port; each system takes a hundred.")
+    private int port = 21_000;
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "DRIVER",
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description = "The command that runs a system, for example: benchmarks/peers/drive HARNESS")
+    private List<String> driver = new ArrayList<>();
+
+    private Comparison() {}
+
+    /** Murmuration's median of answers per second and that of p50, each divided by the other system's. */
+    record Ratio(Medians ours, Medians theirs, double perSecond, double p50) {
+        Ratio(Medians ours, Medians theirs) {
+            this(ours, theirs, (double) ours.perSecond() / theirs.perSecond(), (double) ours.p50() / theirs.p50());
+        }
+
+        String rows() {
+            return String.format(Locale.ROOT, "%s%n%s%n%57.2f x %27.2f x", ours.row(), theirs.row(), perSecond, p50);
+        }
+    }
+
+    /** What was measured beside one system. */
+    record Pair(String system, String settings, List<Window> windows, List<Ratio> ratios) {}
+
+    public static void main(String[] arguments) {
+        System.exit(run(
+                new PrintWriter(System.out, true, StandardCharsets.UTF_8),
+                new PrintWriter(System.err, true, StandardCharsets.UTF_8),
+                arguments));
+    }
+
+    static int run(PrintWriter out, PrintWriter errors, String... arguments) {
+        return new CommandLine(new Comparison()).setOut(out).setErr(errors).execute(arguments);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (seconds < 1 || repeat < 1) {
+            throw new ParameterException(spec.commandLine(), "--seconds and --repeat must be positive.");
+        }
+        if (with.contains(OURS)) {
+            throw new ParameterException(spec.commandLine(), "--with names the others; leave " + OURS + " out.");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        List<Pair> pairs = new ArrayList<>();
+        try (Driver ours = new Driver(driver, OURS, port)) {
+            out.println(OURS + ": " + ours.settings());
+            warmUp(ours);
+            for (String system : with) {
+                try (Driver theirs = new Driver(driver, system, port + PORTS_EACH * (pairs.size() + 1))) {
+                    pairs.add(compare(ours, theirs, system, out));
+                }
+            }
+        } catch (IOException failure) {
+            spec.commandLine().getErr().println(failure.getMessage());
+        }
+        out.println(new ObjectMapper().writeValueAsString(Map.of("benchmark", "compare", "pairs", pairs)));
+        boolean failed =
+                pairs.stream().flatMap(pair -> pair.windows().stream()).anyMatch(window -> window.failures() > 0);
+        return failed || pairs.size() < with.size() ? 1 : 0;
+    }
+
+    private void warmUp(Driver system) throws IOException {
+        for (int i = 0; i * seconds < warmUp; i++) {
+            Window unused = system.measure(LOADS.get(i % LOADS.size()), seconds, othersMax);
+        }
+    }
+
+    private Pair compare(Driver ours, Driver theirs, String system, PrintWriter out) throws IOException {
+        String settings = theirs.settings();
+        out.printf("%n%s: %s%n%s%n", system, settings, Window.HEAD);
+        warmUp(theirs);
+        List<Window> windows = new ArrayList<>();
+        for (int pass = 0; pass < repeat; pass++) {
+            for (Load load : LOADS) {
+                // Whoever comes second meets what the first has left for the disk and for its collector.
+                for (Driver next : pass % 2 == 0 ? List.of(ours, theirs) : List.of(theirs, ours)) {
+                    Window window = next.measure(load, seconds, othersMax);
+                    windows.add(window);
+                    out.println(window.row());
+                }
+            }
+        }
+        // In the order of the first pass.
+        List<Medians> medians = Medians.of(windows);
+        List<Ratio> ratios = new ArrayList<>();
+        for (int i = 0; i < medians.size(); i += 2) {
+            ratios.add(new Ratio(medians.get(i), medians.get(i + 1)));
+        }
+        out.printf("%nMedians, and those of %s divided by those of %s:%n%s%n", OURS, system, Medians.HEAD);
+        ratios.forEach(ratio -> out.println(ratio.rows()));
+        return new Pair(system, settings, windows, ratios);
+    }
+}

@@ -1,0 +1,68 @@
+package io.murmuration.benchmarks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** The turns and the arithmetic, with a driver whose figures are known. */
+@DisabledOnOs(OS.WINDOWS)
+final class ComparisonTest {
+    private static final String DRIVER = """
+            case $0 in murmuration) n=300 e=0;; slow) n=100 e=0;; failing) n=100 e=7;; *) exit 1;; esac
+            while read what open rest; do
+              if [ $what = settings ]; then echo "at $1"; continue; fi
+              printf '{"opsPerSec":%d,"p50us":%d,"errors":%d,' $((n * open)) $((500 - n)) $e
+              echo '"p99us":7,"p999us":8,"maxUs":9,"cpuLeader":0.5,"cpuFollower":0.2,"cpuClient":0.1}'
+            done
+            """;
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter errors = new StringWriter();
+
+    @Test
+    void dividesOursByTheirsAndLetsEachGoFirst() throws Exception {
+        assertThat(run("slow")).isZero();
+
+        JsonNode pair = pairs().get(0);
+        assertThat(pair.get("settings").asText()).isEqualTo("at 21100");
+        assertThat(pair.get("ratios")).hasSize(5).allSatisfy(ratio -> {
+            assertThat(ratio.get("perSecond").asDouble()).isEqualTo(3);
+            assertThat(ratio.get("p50").asDouble()).isEqualTo(0.5);
+        });
+        assertThat(pair.at("/ratios/0/theirs/cpuMicros").asDouble()).isEqualTo(10_000);
+        assertThat(pair.get("windows").findValuesAsText("by"))
+                .hasSize(20)
+                .startsWith("murmuration", "slow")
+                .endsWith("slow", "murmuration");
+    }
+
+    @Test
+    void keepsWhatWasMeasuredBeforeADriverEnded() throws Exception {
+        assertThat(run("slow,absent")).isOne();
+
+        assertThat(pairs()).hasSize(1);
+        assertThat(errors.toString()).contains("The driver of absent ended without an answer");
+    }
+
+    @Test
+    void failsWhereRequestsFailed() {
+        assertThat(run("failing")).isOne();
+    }
+
+    private int run(String with) {
+        String[] arguments = {"--with=" + with, "--repeat=2", "--warm-up=1", "--", "sh", "-c", DRIVER};
+        return Comparison.run(new PrintWriter(out, true), new PrintWriter(errors, true), arguments);
+    }
+
+    private JsonNode pairs() throws Exception {
+        return new ObjectMapper()
+                .readTree(out.toString().lines().reduce((one, next) -> next).orElseThrow())
+                .get("pairs");
+    }
+}
