@@ -44,6 +44,13 @@ final class Comparison implements Callable<Integer> {
     @Option(names = "--with", split = ",", description = "The other systems, as the driver names them.")
     private List<String> with = List.of("jgroups", "aeron", "jraft", "ratis", "etcd");
 
+    @Option(
+            names = "--pause",
+            split = ",",
+            description = "Those that poll while idle: they stand still (SIGSTOP) in Murmuration's windows, which"
+                    + " must be shorter than their time-outs.")
+    private List<String> pause = List.of("aeron");
+
     @Option(names = "--seconds", description = "Length of a window.")
     private int seconds = 3;
 
@@ -94,7 +101,7 @@ final class Comparison implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws Exception {
         if (seconds < 1 || repeat < 1) {
             throw new ParameterException(spec.commandLine(), "--seconds and --repeat must be positive.");
         }
@@ -126,16 +133,20 @@ final class Comparison implements Callable<Integer> {
         }
     }
 
-    private Pair compare(Driver ours, Driver theirs, String system, PrintWriter out) throws IOException {
+    private Pair compare(Driver ours, Driver theirs, String system, PrintWriter out) throws Exception {
         String settings = theirs.settings();
         out.printf("%n%s: %s%n%s%n", system, settings, Window.HEAD);
         warmUp(theirs);
+        boolean polls = pause.contains(system);
         List<Window> windows = new ArrayList<>();
         for (int pass = 0; pass < repeat; pass++) {
             for (Load load : LOADS) {
+                Callable<Window> plain = () -> ours.measure(load, seconds, othersMax);
+                Callable<Window> own = polls ? () -> theirs.standStillFor(plain) : plain;
+                Callable<Window> other = () -> theirs.measure(load, seconds, othersMax);
                 // Whoever comes second meets what the first has left for the disk and for its collector.
-                for (Driver next : pass % 2 == 0 ? List.of(ours, theirs) : List.of(theirs, ours)) {
-                    Window window = next.measure(load, seconds, othersMax);
+                for (Callable<Window> next : pass % 2 == 0 ? List.of(own, other) : List.of(other, own)) {
+                    Window window = next.call();
                     windows.add(window);
                     out.println(window.row());
                 }

@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +22,8 @@ import java.util.stream.Stream;
 final class Driver implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int END_SECONDS = 60;
+    /** Nodes hear of each other between two pauses, so that these do not add up to a time-out. */
+    private static final long BREATH_MILLIS = 300;
 
     private final String system;
     private final Process process;
@@ -46,8 +50,7 @@ final class Driver implements AutoCloseable {
 
     /** Other load of more than {@code othersMax} percent of a core marks the window. */
     Window measure(Load load, int seconds, long othersMax) throws IOException {
-        List<ProcessHandle> own = Stream.concat(Stream.of(process.toHandle()), process.descendants())
-                .toList();
+        List<ProcessHandle> own = processes();
         CpuTimes before = CpuTimes.now(own.stream());
         JsonNode said = JSON.readTree(ask(load.operation() + " " + load.open() + " " + load.payload() + " " + seconds));
         CpuTimes after = CpuTimes.now(own.stream());
@@ -73,6 +76,27 @@ final class Driver implements AutoCloseable {
                 others,
                 stolen,
                 others + stolen > othersMax);
+    }
+
+    /** None of this system's processes runs while another one is measured. */
+    Window standStillFor(Callable<Window> other) throws Exception {
+        String pids = processes().stream().map(each -> " " + each.pid()).collect(Collectors.joining());
+        // They go on when the shell's input ends, and so also if this process is killed.
+        String script = "trap '' INT TERM PIPE; kill -STOP" + pids + "; echo; read end; kill -CONT" + pids;
+        Process guard = new ProcessBuilder("sh", "-c", script).start();
+        try {
+            guard.getInputStream().readNBytes(1);
+            return other.call();
+        } finally {
+            guard.getOutputStream().close();
+            guard.waitFor();
+            TimeUnit.MILLISECONDS.sleep(BREATH_MILLIS);
+        }
+    }
+
+    private List<ProcessHandle> processes() {
+        return Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .toList();
     }
 
     private static double micros(double cores, long perSecond) {

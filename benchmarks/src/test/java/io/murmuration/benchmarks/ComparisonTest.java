@@ -1,13 +1,18 @@
 package io.murmuration.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** The turns and the arithmetic, with a driver whose figures are known. */
@@ -53,6 +58,23 @@ final class ComparisonTest {
     @Test
     void failsWhereRequestsFailed() {
         assertThat(run("failing")).isOne();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aSystemThatPollsStandsStillAndGoesOn() throws Exception {
+        try (Driver polling = new Driver(List.of("sh", "-c", "while read line; do echo $$; done"), "polling", 0);
+                Driver ours = new Driver(List.of("sh", "-c", DRIVER), "murmuration", 0)) {
+            Path status = Path.of("/proc", polling.settings(), "status");
+
+            Window window = polling.standStillFor(() -> {
+                await().until(() -> Files.readString(status).contains("(stopped)"));
+                return ours.measure(new Driver.Load("add", 1, 64), 1, 10);
+            });
+
+            assertThat(window.perSecond()).isEqualTo(300);
+            assertThat(Files.readString(status)).doesNotContain("(stopped)");
+        }
     }
 
     private int run(String with) {
