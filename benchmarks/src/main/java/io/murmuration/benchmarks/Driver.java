@@ -11,7 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,6 +25,9 @@ import java.util.stream.Stream;
 final class Driver implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int END_SECONDS = 60;
+
+    /** Before its first answer a driver may have to build its system. */
+    private static final Duration PATIENCE = Duration.ofMinutes(15);
     /** Nodes hear of each other between two pauses, so that these do not add up to a time-out. */
     private static final long BREATH_MILLIS = 300;
 
@@ -45,14 +51,16 @@ final class Driver implements AutoCloseable {
 
     /** Its version and what is set, as soon as the system answers. */
     String settings() throws IOException {
-        return ask("settings");
+        return ask("settings", PATIENCE);
     }
 
     /** Other load of more than {@code othersMax} percent of a core marks the window. */
     Window measure(Load load, int seconds, long othersMax) throws IOException {
         List<ProcessHandle> own = processes();
         CpuTimes before = CpuTimes.now(own.stream());
-        JsonNode said = JSON.readTree(ask(load.operation() + " " + load.open() + " " + load.payload() + " " + seconds));
+        JsonNode said = JSON.readTree(ask(
+                load.operation() + " " + load.open() + " " + load.payload() + " " + seconds,
+                PATIENCE.plusSeconds(seconds)));
         CpuTimes after = CpuTimes.now(own.stream());
         long perSecond = said.required("opsPerSec").asLong();
         Map<String, Double> cpu = new LinkedHashMap<>();
@@ -103,9 +111,24 @@ final class Driver implements AutoCloseable {
         return Window.micros(Duration.ofNanos(Math.round(cores * 1e9)), perSecond);
     }
 
-    private String ask(String request) throws IOException {
+    String ask(String request, Duration patience) throws IOException {
         requests.println(request);
-        String answer = answers.readLine();
+        FutureTask<String> line = new FutureTask<>(answers::readLine);
+        Thread reader = new Thread(line, system + "-answer");
+        reader.setDaemon(true);
+        reader.start();
+        String answer;
+        try {
+            answer = line.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Interrupted while waiting for " + system + ".", e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(
+                    "The driver of " + system + " gave no answer to \"" + request + "\" within " + patience.toSeconds()
+                            + " s; see what it printed above.",
+                    e);
+        }
         if (answer == null) {
             throw new IOException("The driver of " + system + " ended without an answer to \"" + request
                     + "\"; see what it printed above.");

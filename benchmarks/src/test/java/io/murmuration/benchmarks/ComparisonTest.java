@@ -1,6 +1,7 @@
 package io.murmuration.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -53,6 +55,15 @@ final class ComparisonTest {
 
         assertThat(pairs()).hasSize(1);
         assertThat(errors.toString()).contains("The driver of absent ended without an answer");
+    }
+
+    @Test
+    void givesUpADriverThatHangs() throws Exception {
+        try (Driver mute = new Driver(List.of("sh", "-c", "while read line; do :; done"), "mute", 0)) {
+            assertThatIOException()
+                    .isThrownBy(() -> mute.ask("settings", Duration.ofSeconds(1)))
+                    .withMessageContaining("mute gave no answer to \"settings\" within 1 s");
+        }
     }
 
     @Test
