@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,6 +69,11 @@ final class OutageBenchmark implements Callable<Integer> {
     @Option(names = "--warm-up", description = "Seconds of load before the first time (default ${DEFAULT-VALUE}).")
     private int warmUp = 20;
 
+    @Option(
+            names = "--between",
+            description = "kill, stop: seconds of load between two times (default ${DEFAULT-VALUE}).")
+    private int between = 10;
+
     @Option(names = "--heap", description = "Heap of each process (default ${DEFAULT-VALUE}).")
     private String heap = "1g";
 
@@ -102,10 +108,11 @@ final class OutageBenchmark implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--how is " + how + "; it must be kill, stop, back or wake.");
         }
-        if (times < 1 || outstanding < 1 || payload < 0 || away < 1 || seconds < 1) {
+        if (times < 1 || outstanding < 1 || payload < 0 || away < 1 || seconds < 1 || between < 1) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--times, --outstanding, --away and --seconds must be positive, --payload not negative.");
+                    "--times, --outstanding, --away, --seconds and --between must be positive,"
+                            + " --payload not negative.");
         }
         List<String> options = new ArrayList<>(List.of("-Xmx" + heap, "-Djava.net.preferIPv4Stack=true"));
         options.addAll(jvm);
@@ -154,6 +161,10 @@ final class OutageBenchmark implements Callable<Integer> {
         List<Double> gaps = new ArrayList<>();
         Duration time = Duration.ofSeconds(seconds);
         for (int turn = 0; turn < times; turn++) {
+            if (turn > 0) {
+                // What was restarted catches up, and runs warm.
+                load(cluster, Duration.ofSeconds(between));
+            }
             JvmNode leader = cluster.node(cluster.leader());
             CompletableFuture<String> load =
                     cluster.client().ask(CounterLoad.request(ADD, outstanding, payload, time, 0));
@@ -173,8 +184,6 @@ final class OutageBenchmark implements Callable<Integer> {
                     measured.failures() > 0 ? ": " + measured.failure() : "");
             bringBack(leader);
             leader.awaitReady(Duration.ofSeconds(PATIENCE_SECONDS));
-            // What was restarted catches up, and runs warm.
-            load(cluster, Duration.ofSeconds(warmUp));
         }
         Collections.sort(gaps);
         out.printf(
@@ -200,30 +209,35 @@ final class OutageBenchmark implements Callable<Integer> {
             missed += without.answers();
             long started = System.nanoTime();
             bringBack(follower);
-            long worst = 0;
-            long answers = 0;
             Catching catching = new Catching(cluster, leader, follower, started);
+            List<Recorder.Measured> windows = new ArrayList<>();
             do {
-                Recorder.Measured window = load(cluster, SHORT);
-                worst = Math.max(worst, window.percentile(99));
-                answers += window.answers();
+                windows.add(load(cluster, SHORT));
             } while (!catching.done());
+            Recorder.Measured meanwhile =
+                    windows.stream().reduce(Recorder.Measured::and).orElseThrow();
             Recorder.Measured after = load(cluster, time);
             out.printf(
                     Locale.ROOT,
-                    "%s %s: ready after %.1f s, caught up after %.1f s; p99 without it %.1f ms, the worst"
-                            + " second meanwhile %.1f ms, afterwards %.1f ms; %,d commands while it was"
-                            + " away, %,d more meanwhile%n",
+                    "%s %s: ready after %.1f s, caught up after %.1f s; p99 without it %s ms, meanwhile %s ms,"
+                            + " afterwards %s ms; %,d commands while it was away, %,d more meanwhile, %,d failed%n"
+                            + "  p99 of each second meanwhile: %s%n",
                     how,
                     follower.name(),
                     catching.readySeconds,
                     catching.caughtUpSeconds,
-                    without.percentile(99) / 1e3,
-                    worst / 1e3,
-                    after.percentile(99) / 1e3,
+                    p99Millis(without),
+                    p99Millis(meanwhile),
+                    p99Millis(after),
                     missed,
-                    answers);
+                    meanwhile.answers(),
+                    meanwhile.failures(),
+                    windows.stream().map(OutageBenchmark::p99Millis).collect(Collectors.joining(" ")));
         }
+    }
+
+    private static String p99Millis(Recorder.Measured measured) {
+        return String.format(Locale.ROOT, "%.1f", measured.percentile(99) / 1e3);
     }
 
     /** Waits, beside the load, until a follower has applied what was committed when it was asked. */

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The benchmark of outages runs and reports what it says; no figure is judged. */
 final class OutageBenchmarkIT {
@@ -25,12 +27,15 @@ final class OutageBenchmarkIT {
                 .containsPattern("median \\d+ ms, longest \\d+ ms of 1");
     }
 
-    @Test
-    void bringsAFollowerBack() {
-        assertThat(run("--how=back", "--times=1", "--away=1"))
+    @ParameterizedTest
+    @ValueSource(strings = {"back", "wake"})
+    void bringsAFollowerBack(String how) {
+        assertThat(run("--how=" + how, "--times=1", "--away=1"))
                 .as(out.toString())
                 .isZero();
-        assertThat(out.toString()).containsPattern("back n\\d: ready after [\\d.]+ s, caught up after [\\d.]+ s; p99");
+        assertThat(out.toString())
+                .containsPattern(how + " n\\d: ready after [\\d.]+ s, caught up after [\\d.]+ s; p99")
+                .containsPattern("p99 of each second meanwhile: \\d");
     }
 
     @Test
