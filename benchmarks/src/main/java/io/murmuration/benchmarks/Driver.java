@@ -123,7 +123,9 @@ final class Driver implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("Interrupted while waiting for " + system + ".", e);
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException e) {
+            throw new IOException("Cannot read the answer of " + system + ": " + e.getCause(), e);
+        } catch (TimeoutException e) {
             throw new IOException(
                     "The driver of " + system + " gave no answer to \"" + request + "\" within " + patience.toSeconds()
                             + " s; see what it printed above.",
