@@ -361,7 +361,9 @@ components:
       description: The body did not arrive within ten seconds ("too-slow"); surely without effect. Send it again.
       content: *problem
     tooLarge:
-      description: The body exceeds 64 KiB ("too-large").
+      description: |
+        The body exceeds 64 KiB ("too-large"), whether it has a Content-Length or is chunked. The request had no effect. The
+        node answers at once and discards the rest of the body for up to 60 seconds.
       content: *problem
     overloaded:
       description: Too much is under way ("overloaded"); surely without effect. Ask again after Retry-After.

@@ -24,15 +24,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
@@ -46,7 +43,6 @@ import org.apache.pekko.http.javadsl.server.Route;
 
 /** Every request that the bank answers, on any node. Thread-safe: it holds a replica and nothing else. */
 public final class BankRoutes extends AllDirectives {
-    static final int BODY_MAX = 64 * 1024;
     static final Duration BODY_WITHIN = Duration.ofSeconds(10);
 
     private final Replica<Ledger> bank;
@@ -156,20 +152,8 @@ public final class BankRoutes extends AllDirectives {
     }
 
     private Route withBody(HttpRequest request, Function<byte[], CompletionStage<HttpResponse>> answer) {
-        return extractMaterializer(materializer -> answered(() -> request.entity()
-                .withSizeLimit(BODY_MAX)
-                .toStrict(bodyWithin.toMillis(), materializer)
-                .exceptionally(BankRoutes::notReceived)
-                .thenApply(HttpEntity.Strict::getData)
-                .thenCompose(data -> answer.apply(data.toArray()))));
-    }
-
-    /** Names what kept a body from arriving; a timeout of the replica's is another matter. */
-    private static HttpEntity.Strict notReceived(Throwable failure) {
-        if (failure instanceof TimeoutException) {
-            throw new Problem.Thrown(Problem.tooSlow());
-        }
-        throw failure instanceof CompletionException known ? known : new CompletionException(failure);
+        return extractMaterializer(
+                materializer -> answered(() -> BodyReceiver.receive(request, bodyWithin, materializer, answer)));
     }
 
     private Route answered(Supplier<CompletionStage<HttpResponse>> answer) {

@@ -5,7 +5,6 @@ import io.murmuration.OutcomeUnknownException;
 import io.murmuration.examples.bank.ledger.Refusal;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +35,6 @@ final class Failures {
         if (failure instanceof OutcomeUnknownException) {
             return Problem.outcomeUnknown(
                     said(failure) + " Ask again with the same Idempotency-Key: it is carried out once at most.");
-        }
-        if (failure instanceof EntityStreamSizeException) {
-            return Problem.tooLarge();
         }
         LOG.error("A request failed for a reason that nobody expected.", failure);
         return Problem.of(500, "internal", "Internal error", "The node could not answer; its log says why.");

@@ -41,7 +41,10 @@ record Problem(
 
     static Problem tooLarge() {
         return of(
-                413, "too-large", "Body too large", "The body exceeds 64 KiB; no request of this bank needs as much.");
+                413,
+                "too-large",
+                "Body too large",
+                "The body exceeds 64 KiB (65,536 bytes). Send one payment per request.");
     }
 
     static Problem tooSlow() {
