@@ -14,6 +14,10 @@
   <artifactId>murmuration-example-bank</artifactId>
   <name>Murmuration: example bank</name>
 
+  <properties>
+    <commons-csv.version>1.14.1</commons-csv.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.murmuration</groupId>
@@ -38,6 +42,11 @@
     <dependency>
       <groupId>org.pcollections</groupId>
       <artifactId>pcollections</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-csv</artifactId>
+      <version>${commons-csv.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

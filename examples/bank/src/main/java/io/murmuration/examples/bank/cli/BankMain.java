@@ -7,6 +7,7 @@ import io.murmuration.examples.bank.client.Call;
 import io.murmuration.examples.bank.client.Reply;
 import io.murmuration.examples.bank.fleet.FleetException;
 import io.murmuration.examples.bank.ledger.BankCommand;
+import io.murmuration.examples.bank.payments.PaymentFileException;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -62,6 +63,7 @@ public final class BankMain implements Runnable {
     static CommandLine line() {
         return new CommandLine(new BankMain()).setExecutionExceptionHandler((failure, line, parsed) -> {
             if (!(failure instanceof FleetException
+                    || failure instanceof PaymentFileException
                     || failure instanceof IllegalArgumentException
                     || failure instanceof NodeStartException)) {
                 failure.printStackTrace(line.getErr());

@@ -31,8 +31,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "load",
         description = {
-            "Carries out a CSV file of payments: id,from,to,amount."
-                    + " Without from it is a deposit, without to a withdrawal.",
+            "Carries out a CSV file of payments. The header names the columns id, from, to and amount (in cents) in any"
+                    + " order; without a header they are in this order."
+                    + " A row without from is a deposit, one without to a withdrawal.",
             "Broken off, it goes on where it was; no row is carried out twice, if it goes on within 24 hours"
                     + " and 1,000,000 payments."
         },
@@ -93,6 +94,7 @@ final class LoadCommand implements Callable<Integer> {
                 throw new FleetException(notOpened + " accounts could not be opened; see \"bank status\".");
             }
             Tally tally = new Tally(payments, progress, console, loader);
+            progress.misreadLines().forEach(tally::misread);
             loader.load(payments, progress::isDecided, tally);
             console.endProgress();
             if (tally.count(Loader.Kind.UNKNOWN) > 0) {
@@ -185,6 +187,12 @@ final class LoadCommand implements Callable<Integer> {
         public void bad(Row.Bad line) {
             bad++;
             show("line " + line.line() + ": " + line.why());
+        }
+
+        private void misread(int line) {
+            counts.merge(Loader.Kind.NOT_APPLIED, 1, Integer::sum);
+            show("line " + line + ": an earlier release sent this line as " + Row.HEADER + ", which is not what the"
+                    + " file says, so it is not sent again; check the balances, and send corrections under new ids");
         }
 
         private void show(String what) {

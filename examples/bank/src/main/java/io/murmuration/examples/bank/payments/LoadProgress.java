@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,11 @@ public final class LoadProgress implements AutoCloseable {
     /** Stands before the time, in milliseconds, at which the first row was sent that may not have been decided. */
     private static final String SINCE = "since ";
 
+    /**
+     * Follows a line number of {@link PaymentFile.Reader}. Entries without it are translated by {@link LegacyProgress}.
+     */
+    private static final String CSV_TAG = " csv";
+
     /** Ends half a line, so that it is no number. */
     private static final String NO_NUMBER = "?";
 
@@ -31,19 +37,25 @@ public final class LoadProgress implements AutoCloseable {
     private static final Duration REMEMBERED = Duration.ofHours(24);
 
     private final BitSet decided;
+    private final BitSet misread;
     private final OutputStream out;
     private final boolean outdated;
     private boolean broken;
 
     /** {@code out} keeps nothing back. */
     LoadProgress(BitSet decided, OutputStream out, boolean outdated) {
+        this(decided, new BitSet(), out, outdated);
+    }
+
+    private LoadProgress(BitSet decided, BitSet misread, OutputStream out, boolean outdated) {
         this.decided = decided;
+        this.misread = misread;
         this.out = out;
         this.outdated = outdated;
     }
 
     /** What a file says; {@code half} if it ends within a line. */
-    private record Kept(BitSet decided, Instant since, boolean half) {}
+    private record Kept(BitSet decided, BitSet misread, Instant since, boolean half) {}
 
     /**
      * Opens the progress of a file in a group.
@@ -59,7 +71,7 @@ public final class LoadProgress implements AutoCloseable {
         Path path = dir.resolve("load-" + Integer.toHexString(header.hashCode()) + "-"
                 + file.sha256().substring(0, 16) + ".progress");
         Files.createDirectories(dir);
-        Kept kept = Files.exists(path) ? read(path, header) : null;
+        Kept kept = Files.exists(path) ? read(path, header, file) : null;
         if (kept == null) {
             Files.writeString(path, header + "\n");
         }
@@ -72,14 +84,14 @@ public final class LoadProgress implements AutoCloseable {
         }
         boolean outdated = kept.decided().cardinality() < file.rows()
                 && kept.since().isBefore(Instant.now().minus(REMEMBERED));
-        LoadProgress progress = new LoadProgress(kept.decided(), out, outdated);
+        LoadProgress progress = new LoadProgress(kept.decided(), kept.misread(), out, outdated);
         if (kept.half()) {
             progress.write(NO_NUMBER);
         }
         return progress;
     }
 
-    private static @Nullable Kept read(Path path, String header) throws IOException {
+    private static @Nullable Kept read(Path path, String header, PaymentFile file) throws IOException {
         String text = Files.readString(path, StandardCharsets.UTF_8);
         int end = text.indexOf('\n');
         if (end < 0 || !text.substring(0, end).equals(header)) {
@@ -88,15 +100,20 @@ public final class LoadProgress implements AutoCloseable {
         // After a crash, or on a full disk, what lies behind the last line end may be half a number.
         String whole = text.substring(0, text.lastIndexOf('\n') + 1);
         BitSet decided = new BitSet();
+        BitSet untagged = new BitSet();
         Instant since = Instant.EPOCH;
         for (String line : whole.substring(end + 1).split("\n", -1)) {
-            if (line.matches("[0-9]{1,9}")) {
-                decided.set(Integer.parseInt(line));
+            if (line.matches("[0-9]{1,9}" + CSV_TAG)) {
+                decided.set(Integer.parseInt(line.substring(0, line.length() - CSV_TAG.length())));
+            } else if (line.matches("[0-9]{1,9}")) {
+                untagged.set(Integer.parseInt(line));
             } else if (line.matches(SINCE + "[0-9]{1,18}")) {
                 since = Instant.ofEpochMilli(Long.parseLong(line.substring(SINCE.length())));
             }
         }
-        return new Kept(decided, since, whole.length() < text.length());
+        LegacyProgress legacy = LegacyProgress.translate(untagged, file);
+        decided.or(legacy.decided());
+        return new Kept(decided, legacy.misread(), since, whole.length() < text.length());
     }
 
     /**
@@ -138,6 +155,16 @@ public final class LoadProgress implements AutoCloseable {
     }
 
     /**
+     * The lines that an earlier release sent as {@code id,from,to,amount} although the file says otherwise. They are
+     * not sent again, because the wrong payment may have taken effect.
+     *
+     * @return their numbers, ascending
+     */
+    public IntStream misreadLines() {
+        return misread.stream();
+    }
+
+    /**
      * Whether rows are left, and the load began so long ago that the bank may have forgotten what was under way then.
      *
      * @return true if going on may carry out rows twice
@@ -153,7 +180,7 @@ public final class LoadProgress implements AutoCloseable {
      */
     public void decided(long line) {
         try {
-            write(Long.toString(line));
+            write(line + CSV_TAG);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

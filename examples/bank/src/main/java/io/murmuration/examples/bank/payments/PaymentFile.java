@@ -1,24 +1,23 @@
 package io.murmuration.examples.bank.payments;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
 import java.util.HexFormat;
+import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of payments. It is read as a stream, so its size does not matter; only the accounts that it names are held.
+ * A CSV file of payments. Columns are mapped by the names in the header, or are {@code id,from,to,amount} if there is
+ * none. The file is read as a stream; only the accounts that it names are held in memory.
  *
  * @param path where it is
  * @param sha256 the hash of its contents
@@ -27,13 +26,12 @@ import org.jspecify.annotations.Nullable;
  * @param accounts the accounts that its payments name
  */
 public record PaymentFile(Path path, String sha256, long rows, long bad, SortedSet<String> accounts) {
-    private static final int LINE_MAX = 4096;
-
     /**
      * Looks through a file.
      *
      * @param path where it is
      * @return what is in it
+     * @throws PaymentFileException if its header is ambiguous
      * @throws IOException if it cannot be read
      */
     public static PaymentFile scan(Path path) throws IOException {
@@ -74,69 +72,50 @@ public record PaymentFile(Path path, String sha256, long rows, long bad, SortedS
      * Begins to read the payments.
      *
      * @return a reader, to be closed
+     * @throws PaymentFileException if the header is ambiguous
      * @throws IOException if the file cannot be read
      */
     public Reader read() throws IOException {
         return new Reader(path);
     }
 
-    /** Reads a file line by line. */
+    /** Reads a file row by row. */
     public static final class Reader implements AutoCloseable {
-        private final BufferedReader in;
-        private long line;
+        private final Layout layout;
+        private final RowParser parser;
+        private final CsvReader rows;
+
+        /** The results for one CSV row; at most one for each of its lines. */
+        private final Queue<Row.Parsed> pending = new ArrayDeque<>();
 
         private Reader(Path path) throws IOException {
-            in = new BufferedReader(new InputStreamReader(
-                    Files.newInputStream(path),
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .onMalformedInput(CodingErrorAction.REPLACE)
-                            .onUnmappableCharacter(CodingErrorAction.REPLACE)));
+            layout = Layout.detect(path);
+            parser = LayoutCheck.check(path, layout);
+            rows = layout.open(path);
         }
 
         /**
-         * The next line that is not empty and not the header.
+         * The next row that is not empty, not a header and not above the header.
          *
-         * @return the payment, or what is wrong with the line, or null at the end
+         * @return the payment, or what is wrong with the row, or null at the end
          * @throws IOException if the file cannot be read
          */
         public Row.@Nullable Parsed next() throws IOException {
-            while (true) {
-                String text = nextLine();
-                if (text == null) {
+            while (pending.isEmpty()) {
+                CsvRow row = rows.next();
+                if (row == null) {
                     return null;
                 }
-                line++;
-                boolean header = line == 1 && text.equals(Row.HEADER);
-                if (text.length() > LINE_MAX) {
-                    return new Row.Bad(line, "the line is longer than " + LINE_MAX + " characters");
-                }
-                if (!header && !text.isBlank()) {
-                    return Row.parse(line, text);
+                if (row.line() > layout.preambleEnd() && !layout.repeatsHeader(row)) {
+                    pending.addAll(parser.parse(row, rows.linesIgnoringQuotes(row)));
                 }
             }
-        }
-
-        /** A line without its end, cut right behind the longest that is taken, so that no line fills the memory. */
-        private @Nullable String nextLine() throws IOException {
-            int c = in.read();
-            if (c < 0) {
-                return null;
-            }
-            StringBuilder text = new StringBuilder();
-            while (c >= 0 && c != '\n') {
-                if (text.length() <= LINE_MAX) {
-                    text.append((char) c);
-                }
-                c = in.read();
-            }
-            int length = text.length();
-            return length > 0 && text.charAt(length - 1) == '\r' ? text.substring(0, length - 1) : text.toString();
+            return pending.remove();
         }
 
         @Override
         public void close() throws IOException {
-            in.close();
+            rows.close();
         }
     }
 }

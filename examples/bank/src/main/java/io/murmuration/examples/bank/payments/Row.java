@@ -43,7 +43,7 @@ public record Row(
     public record Bad(long line, String why) implements Parsed {}
 
     /**
-     * Reads a line.
+     * Reads a line of the form {@code id,from,to,amount}, without quoting or padding. {@link PaymentFile} reads CSV.
      *
      * @param line its number
      * @param text the line without its end
@@ -54,9 +54,11 @@ public record Row(
         if (fields.length != 4) {
             return new Bad(line, "expected 4 fields (" + HEADER + "), found " + fields.length);
         }
-        String id = fields[0];
-        String from = fields[1];
-        String to = fields[2];
+        return of(line, fields[0], fields[1], fields[2], fields[3]);
+    }
+
+    /** Validates the four fields of a payment; an empty account is an absent one. */
+    static Parsed of(long line, String id, String from, String to, String cents) {
         if (!BankCommand.isPaymentId(id)) {
             return new Bad(line, "the id must have 1 to 128 printable characters");
         }
@@ -72,10 +74,10 @@ public record Row(
         if (from.equals(to)) {
             return new Bad(line, "from and to are the same account");
         }
-        long amount = amount(fields[3]);
+        long amount = amount(cents);
         return amount > 0
                 ? new Good(new Row(line, id, from.isEmpty() ? null : from, to.isEmpty() ? null : to, amount))
-                : new Bad(line, "the amount must be a positive whole number of cents: " + shown(fields[3]));
+                : new Bad(line, "the amount must be a positive whole number of cents, in digits only: " + shown(cents));
     }
 
     /** The amount, or 0 if it is none. */
@@ -90,8 +92,10 @@ public record Row(
         }
     }
 
-    private static String shown(String text) {
-        return "\"" + (text.length() <= 40 ? text : text.substring(0, 40) + "...") + "\"";
+    /** Quotes a value for a one-line message: shortened, and with control characters other than tab replaced. */
+    static String shown(String text) {
+        String start = text.length() <= 40 ? text : text.substring(0, 40) + "...";
+        return "\"" + start.replaceAll("[\\p{Cc}&&[^\\t]]", "?") + "\"";
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.murmuration.examples.bank.payments.PaymentFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -115,6 +116,72 @@ class LoadCommandTest {
         refusal = "";
         assertThat(load()).isZero();
         assertThat(keys).hasSize(6);
+    }
+
+    @Test
+    void anAmbiguousHeaderSendsNothing() throws Exception {
+        Files.writeString(file, "id,from,to,amount\np1,,a,1\nid,payee,payer,amount\np2,a,,2\n");
+
+        assertThat(load()).isEqualTo(Exit.REJECTED);
+
+        assertThat(payments).hasValue(0);
+        assertThat(err.toString()).startsWith("bank: Cannot load ").contains("line 3", "No payment was sent.");
+    }
+
+    @Test
+    void resumesUntaggedProgressAndSendsTheRowsThatItsWriterRejected() throws Exception {
+        Files.writeString(file, "\uFEFFp1,,a,1\r\n\r\np2,,a,2\r\np3,,\"a\",3\r\np4,,a,4\r\n\"p5\",,a,5\r\n");
+        writeUntaggedProgress("3\n5\n6");
+
+        assertThat(load()).isZero();
+        assertThat(load()).isZero();
+
+        assertThat(keys).containsExactlyInAnyOrder("p1", "p3", "\"p5\"");
+        assertThat(payments).hasValue(3);
+    }
+
+    @Test
+    void untaggedProgressCountsLinesByLineFeedOnly() throws Exception {
+        Files.writeString(file, "p1,,a,1\rp2,,a,2\rp3,,a,3\np4,,a,4\np5,,a,5\np6,,a,6\n");
+        writeUntaggedProgress("2\n3\n");
+
+        assertThat(load()).isZero();
+        assertThat(load()).isZero();
+
+        assertThat(keys).containsExactlyInAnyOrder("p1", "p2", "p3", "p6");
+        assertThat(payments).hasValue(4);
+    }
+
+    @Test
+    void untaggedProgressCountsTheLinesInsideAQuotedField() throws Exception {
+        Files.writeString(file, "id,from,to,amount,note\np1,,a,1,\"x\ny\"\np2,,a,2\np3,,a,3\n");
+        writeUntaggedProgress("4\n");
+
+        assertThat(load()).isZero();
+
+        assertThat(keys).containsExactlyInAnyOrder("p1", "p3");
+    }
+
+    @Test
+    void reportsRowsThatWereSentBackwardsAndDoesNotSendThemAgain() throws Exception {
+        Files.writeString(file, "id,to,from,amount\np1,a,b,1\np2,a,b,2\n");
+        writeUntaggedProgress("2\n");
+
+        assertThat(load()).isEqualTo(Exit.REJECTED);
+        assertThat(load()).isEqualTo(Exit.REJECTED);
+
+        assertThat(keys).containsExactly("p2");
+        assertThat(payments).hasValue(1);
+        assertThat(err.toString()).contains("line 2: an earlier release sent").doesNotContain("line 3");
+        assertThat(out.toString()).contains("Accepted 1, refused 0, bad 0, not carried out 1,");
+    }
+
+    /** Spells out the stored name and format, so that a change to either fails these tests. */
+    private void writeUntaggedProgress(String entries) throws IOException {
+        String sha256 = PaymentFile.scan(file).sha256();
+        String header = "bank-load 1 " + sha256 + " g1";
+        String name = "load-" + Integer.toHexString(header.hashCode()) + "-" + sha256.substring(0, 16) + ".progress";
+        Files.writeString(dir.resolve(name), header + "\nsince " + System.currentTimeMillis() + "\n" + entries);
     }
 
     private int load(String... options) {
