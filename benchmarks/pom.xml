@@ -14,6 +14,10 @@
   <artifactId>murmuration-benchmarks</artifactId>
   <name>Murmuration: benchmarks</name>
 
+  <properties>
+    <unpublished>true</unpublished>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.murmuration</groupId>

@@ -27,25 +27,45 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-discovery_${scala.binary.version}</artifactId>
     </dependency>
+    <!--
+      Pekko Management is built against an older Pekko and Pekko HTTP, and Pekko refuses to start with mixed versions.
+      A user's build ignores the parent's dependencyManagement there, so the modules it needs are declared directly.
+    -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-management_${scala.binary.version}</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-management-cluster-http_${scala.binary.version}</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster-sharding_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-http_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-http-spray-json_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
       <groupId>io.murmuration</groupId>
       <artifactId>murmuration-persistence</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-cbor</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

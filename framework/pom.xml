@@ -16,6 +16,12 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-persistence</artifactId>
+      <!-- The journal and snapshot store that reference.conf names by default. -->
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-typed_${scala.binary.version}</artifactId>
     </dependency>
@@ -39,9 +45,45 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-stream_${scala.binary.version}</artifactId>
     </dependency>
+    <!--
+      A user's build ignores the parent's dependencyManagement for transitive dependencies. These are all Jackson modules
+      that Pekko loads: declared here, and in no other artifact, they resolve to one version.
+    -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-cbor</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jdk8</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jsr310</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.module</groupId>
+      <artifactId>jackson-module-parameter-names</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.module</groupId>
+      <artifactId>jackson-module-scala_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.scala-lang</groupId>
+      <artifactId>scala-library</artifactId>
     </dependency>
     <dependency>
       <groupId>org.agrona</groupId>

@@ -15,7 +15,7 @@
   <name>Murmuration: example bank</name>
 
   <properties>
-    <commons-csv.version>1.14.1</commons-csv.version>
+    <unpublished>true</unpublished>
   </properties>
 
   <dependencies>
@@ -46,7 +46,6 @@
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-csv</artifactId>
-      <version>${commons-csv.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

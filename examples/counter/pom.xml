@@ -14,6 +14,10 @@
   <artifactId>murmuration-example-counter</artifactId>
   <name>Murmuration: example counter</name>
 
+  <properties>
+    <unpublished>true</unpublished>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.murmuration</groupId>

@@ -115,7 +115,7 @@ final class PlainRecord {
                 && !property.hasValueTypeDeserializer()
                 && !property.hasViews()
                 && !property.isIgnorable()
-                && property.getInjectionDefinition() == null;
+                && property.getInjectableValueId() == null;
     }
 
     /**
