@@ -77,9 +77,17 @@ final class LocalDisk implements Disk {
 
     @Override
     public void forceFolder(Path folder) throws IOException {
+        if (isWindows(folder)) {
+            // Java cannot open a directory there; NTFS journals changes of names itself. Elsewhere a failure counts.
+            return;
+        }
         try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
             channel.force(true);
         }
+    }
+
+    private static boolean isWindows(Path path) {
+        return path.getFileSystem().getSeparator().equals("\\");
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A process that appends and says on its standard output what was confirmed is killed at random, again and again; each
  * time, all that it said is there. {@code -Dmurmuration.kills=300} kills it more often than by default.
  */
+@Tag("extended")
 final class KilledProcessIT {
 
     private static final int KILLS = Integer.getInteger("murmuration.kills", 12);

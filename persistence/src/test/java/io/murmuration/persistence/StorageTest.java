@@ -6,7 +6,10 @@ import static io.murmuration.persistence.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.jimfs.Configuration;
+import com.google.common.jimfs.Jimfs;
 import java.io.IOException;
+import java.nio.file.FileSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,6 +44,37 @@ final class StorageTest {
                     .startsWith("201-event")
                     .endsWith("300-event");
             assertThat(highest(storage, "a")).isEqualTo(300);
+        }
+    }
+
+    /** Like Windows, this file system refuses to open a directory, and names with characters such as '|'. */
+    @Test
+    void storesOnAFileSystemWithTheRulesOfWindows() throws Exception {
+        try (FileSystem windows = Jimfs.newFileSystem(Configuration.windows())) {
+            Path folder = windows.getPath("C:\\work\\n1");
+            String id = "murmuration|bank|n1";
+            try (Storage storage = open(folder, "n1")) {
+                for (int i = 1; i <= 300; i++) {
+                    write(storage, id, i, "-event");
+                }
+                SnapshotState state = SnapshotState.of(new StoredObject(7, "m", new byte[1]));
+                storage.snapshots().save(new SnapshotRecord(id, 200, 1, null, state));
+                JournalFixture.delete(storage, id, 200);
+            }
+            try (Storage storage = open(folder, "n1")) {
+                assertThat(events(storage, id)).hasSize(100).startsWith("201-event");
+                assertThat(storage.snapshots().load(id, SnapshotRange.upTo(300)))
+                        .map(SnapshotRecord::sequenceNr)
+                        .contains(200L);
+            }
+        }
+    }
+
+    @Test
+    void reportsADirectoryThatCannotBeSyncedOnOtherSystems() throws Exception {
+        try (FileSystem unix = Jimfs.newFileSystem(Configuration.unix())) {
+            assertThatThrownBy(() -> new LocalDisk().forceFolder(unix.getPath("/")))
+                    .isInstanceOf(IOException.class);
         }
     }
 
