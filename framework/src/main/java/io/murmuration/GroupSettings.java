@@ -53,6 +53,10 @@ public record GroupSettings(
         int priority,
         OptionalInt leaseDriftPercent) {
     private static final int COMMAND_BYTES_LIMIT = 128 << 10;
+    private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
+    /** Holds the largest messages: 128 KiB of commands or replies, or 1,000 heartbeats of up to 160 bytes each. */
+    private static final int FRAME_BYTES_MIN = 160 << 10;
+
     private static final int PRIORITY_MAX = 100;
     private static final int DRIFT_PERCENT_MAX = 90;
     private static final String WRONG_LEASE = "murmuration.lease-reads must be off, or by how much two clocks may drift"
@@ -112,13 +116,31 @@ public record GroupSettings(
      */
     public static GroupSettings from(Config config) {
         try {
+            requireFrame(config);
             return read(config);
         } catch (ConfigException unusable) {
+            // Each key has a default. One that is set to null is reported by a subclass of Missing.
+            if (unusable.getClass() == ConfigException.Missing.class) {
+                throw new IllegalArgumentException(
+                        unusable.getMessage() + ". The reference.conf of murmuration-framework is missing from this"
+                                + " configuration. Load it with ConfigFactory.load(), and in a shaded jar append all"
+                                + " reference.conf files into one.",
+                        unusable);
+            }
             throw new IllegalArgumentException(
                     unusable.getMessage() + "; write it as this library's reference.conf does, and names of nodes as"
                             + " [n1, n2].",
                     unusable);
         }
+    }
+
+    /** Artery drops a message that exceeds its frame, and each retry of it, so the group would stall under load. */
+    private static void requireFrame(Config config) {
+        long bytes = config.hasPath(FRAME) ? config.getBytes(FRAME) : FRAME_BYTES_MIN;
+        require(
+                bytes >= FRAME_BYTES_MIN,
+                FRAME + " is " + bytes + " bytes, too small for Murmuration's batches, which Artery would drop. Set it"
+                        + " to at least " + (FRAME_BYTES_MIN >> 10) + " KiB on all nodes (the default is 256 KiB).");
     }
 
     private static GroupSettings read(Config config) {

@@ -30,6 +30,13 @@ class GroupSettingsTest {
         assertThat(with("murmuration.watch-bytes-max = 0").watchBytesMax()).isZero();
     }
 
+    @Test
+    void namesAMissingReferenceFileAsTheCause() {
+        assertThatThrownBy(() -> GroupSettings.from(ConfigFactory.parseString("murmuration.node = n1")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("The reference.conf of murmuration-framework is missing");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "murmuration.command-bytes-max = 131073, command-bytes-max",
@@ -49,7 +56,9 @@ class GroupSettingsTest {
         "'murmuration.members = \"n1,n2\"', murmuration.members has type STRING rather than LIST; write it as",
         "murmuration.priority = high, murmuration.priority has type STRING rather than NUMBER; write it as",
         "murmuration.election-timeout = soon, 'murmuration.election-timeout'",
-        "murmuration.node = null, murmuration.node"
+        "murmuration.node = null, murmuration.node",
+        "pekko.remote.artery.advanced.maximum-frame-size = 128 KiB, maximum-frame-size is 131072 bytes",
+        "pekko.remote.artery.advanced.maximum-frame-size = 163839, at least 160 KiB"
     })
     void refusesWhatCannotWorkAndNamesTheKey(String wrong, String named) {
         assertThatThrownBy(() -> with(wrong))
