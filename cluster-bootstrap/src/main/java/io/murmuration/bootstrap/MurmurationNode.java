@@ -29,9 +29,12 @@ import org.slf4j.LoggerFactory;
  * whether or not it could join. Once its journal has failed, nothing that it says could be trusted any more: it ends
  * the JVM with exit code 3. Thread-safe.
  *
+ * <p>With {@code pekko.jvm-shutdown-hooks = off} the node ignores SIGTERM and sets no deadline for the exit: the
+ * application, for example a Spring context, finishes its requests and then calls {@link #close}.
+ *
  * @since 0.1.0
  */
-public final class MurmurationNode {
+public final class MurmurationNode implements AutoCloseable {
     /** The exit code of a process that could not start, or whose ActorSystem ended by itself. */
     public static final int FAILED = 1;
 
@@ -83,6 +86,7 @@ public final class MurmurationNode {
     public static MurmurationNode start(Config config) {
         boolean management;
         try {
+            ClassPathCheck.requireReferenceFiles();
             GroupSettings settings = GroupSettings.from(config);
             management = config.getBoolean("murmuration.bootstrap.management");
             LOG.info("[{}] node starts members={}", settings.node(), settings.founders());
@@ -108,7 +112,9 @@ public final class MurmurationNode {
             node.abandon();
             throw refused(failure);
         }
-        ExitDeadline.install();
+        if (node.system.classicSystem().settings().JvmShutdownHooks()) {
+            ExitDeadline.install();
+        }
         node.endWithItsSystem();
         return node;
     }
@@ -166,11 +172,22 @@ public final class MurmurationNode {
                 .thenCompose(done -> system.getWhenTerminated());
     }
 
+    /**
+     * Does what {@link #stop} does, and blocks until the ActorSystem has terminated. Do not call it from an actor or a
+     * callback of this node.
+     */
+    @Override
+    public void close() {
+        stop().toCompletableFuture().join();
+    }
+
     private static ActorSystem<SpawnProtocol.Command> create(Config config) {
         try {
             return ActorSystem.create(SpawnProtocol.create(), SYSTEM, config);
-        } catch (RuntimeException failure) {
-            throw refused(failure);
+        } catch (Exception failure) { // Scala throws checked exceptions without declaring them.
+            String problem = sentence(failure);
+            throw new NodeStartException(
+                    "The node cannot start: " + problem + ClassPathCheck.remedyFor(problem), failure);
         }
     }
 

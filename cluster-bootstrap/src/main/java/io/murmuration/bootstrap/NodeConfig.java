@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.murmuration.GroupSettings;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The configuration of a node, in layers. What stands first wins:
@@ -33,11 +36,13 @@ import java.util.stream.Stream;
  *
  * <p>Where this node listens and its role in the cluster follow from {@code murmuration.node} and
  * {@code murmuration.addresses}; so do the cluster's seed nodes and the address of Pekko Management, unless one of the
- * first four says otherwise.
+ * first four says otherwise. A warning is logged for each environment variable that {@code application.conf} overrides.
  *
  * @since 0.1.0
  */
 public final class NodeConfig {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeConfig.class);
+
     private static final String NODE = "murmuration.node";
     private static final String MEMBERS = "murmuration.members";
     private static final String ADDRESSES = "murmuration.addresses";
@@ -72,13 +77,16 @@ public final class NodeConfig {
     static Config load(Map<String, String> environment, String... options) {
         ConfigFactory.invalidateCaches();
         try {
-            Config own = fromOptions(options)
-                    .withFallback(spelledOut(ConfigFactory.defaultOverrides(), "system properties"))
-                    .withFallback(spelledOut(ConfigFactory.defaultApplication(), "application.conf"))
-                    .withFallback(fromEnvironment(environment));
+            ClassPathCheck.requireReferenceFiles();
+            Config explicit = fromOptions(options)
+                    .withFallback(spelledOut(ConfigFactory.defaultOverrides(), "system properties"));
+            Config variables = fromEnvironment(environment);
+            Config own = explicit.withFallback(spelledOut(ConfigFactory.defaultApplication(), "application.conf"))
+                    .withFallback(variables);
             Config defaults = ConfigFactory.parseResources("murmuration-node.conf")
                     .withFallback(ConfigFactory.defaultReferenceUnresolved());
             Config all = own.withFallback(defaults).resolve();
+            warnOfOverriddenVariables(variables, explicit, all);
             Config alone = alone(all);
             GroupSettings settings = GroupSettings.from(alone.withFallback(all));
             requireNames(settings);
@@ -110,6 +118,36 @@ public final class NodeConfig {
                         .map(key -> path + "." + key))
                 .sorted()
                 .toList();
+    }
+
+    /** Operators expect the environment to win over a file in the jar, and would not notice that it does not. */
+    private static void warnOfOverriddenVariables(Config variables, Config explicit, Config all) {
+        KEYS.forEach((option, key) -> {
+            for (Map.Entry<String, ConfigValue> set :
+                    variables.withOnlyPath(key).entrySet()) {
+                String path = set.getKey();
+                if (!all.hasPath(path) || !explicit.withOnlyPath(path).isEmpty()) {
+                    continue;
+                }
+                ConfigValue effective = all.getValue(path);
+                String wanted = String.valueOf(set.getValue().unwrapped());
+                if (!wanted.equals(String.valueOf(effective.unwrapped()))) {
+                    LOG.warn(
+                            "{} sets {} to {}, but application.conf overrides it with {} ({}). Remove the key from that"
+                                    + " file, or pass {}.",
+                            variable(option),
+                            path,
+                            wanted,
+                            effective.unwrapped(),
+                            effective.origin().description(),
+                            option);
+                }
+            }
+        });
+    }
+
+    private static String variable(String option) {
+        return "MURMURATION_" + option.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     /** A node without replicas founds nothing: where no member is named its own name stands, as for any client. */
@@ -233,8 +271,7 @@ public final class NodeConfig {
     private static Config fromEnvironment(Map<String, String> environment) {
         Config config = ConfigFactory.empty();
         for (Map.Entry<String, String> key : KEYS.entrySet()) {
-            String name =
-                    "MURMURATION_" + key.getKey().substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+            String name = variable(key.getKey());
             String value = environment.get(name);
             if (value != null) {
                 config = value(key.getValue(), value, name).withFallback(config);

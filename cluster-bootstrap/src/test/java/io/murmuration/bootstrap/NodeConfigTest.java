@@ -3,9 +3,14 @@ package io.murmuration.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import io.murmuration.GroupSettings;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 final class NodeConfigTest {
     private static final String ADDRESSES = "n1=127.0.0.1:10001,n2=127.0.0.1:10002";
@@ -67,6 +73,60 @@ final class NodeConfigTest {
         assertThat(config.getStringList("murmuration.members")).containsExactly("n1", "n2");
         assertThat(config.getString("murmuration.data-dir")).isEqualTo("somewhere//else");
         assertThat(config.getInt("pekko.remote.artery.canonical.port")).isEqualTo(10_002);
+    }
+
+    @Test
+    void warnsOfEachVariableThatTheApplicationFileOverrides() throws IOException {
+        application("""
+                murmuration { node = n1, members = [n1, n2], data-dir = from-file }
+                murmuration.addresses { n1 = "127.0.0.1:10001", n2 = "127.0.0.1:10009" }
+                """);
+
+        List<String> warnings = warningsOf(Map.of(
+                "MURMURATION_NODE", "n2",
+                "MURMURATION_MEMBERS", "n2",
+                "MURMURATION_ADDRESSES", ADDRESSES,
+                "MURMURATION_DATA_DIR", "from-environment"));
+
+        assertThat(warnings)
+                .map(warning -> warning.substring(0, warning.indexOf(" (")))
+                .containsExactlyInAnyOrder(
+                        "MURMURATION_NODE sets murmuration.node to n2, but application.conf overrides it with n1",
+                        "MURMURATION_MEMBERS sets murmuration.members to [n2], but application.conf overrides it with"
+                                + " [n1, n2]",
+                        "MURMURATION_ADDRESSES sets murmuration.addresses.n2 to 127.0.0.1:10002, but application.conf"
+                                + " overrides it with 127.0.0.1:10009",
+                        "MURMURATION_DATA_DIR sets murmuration.data-dir to from-environment, but application.conf"
+                                + " overrides it with from-file");
+    }
+
+    @Test
+    void doesNotWarnOfAVariableThatTakesEffectOrThatAnOptionOverrides() throws IOException {
+        application("murmuration { node = n1, members = [n1, n2] }");
+
+        List<String> warnings = warningsOf(
+                Map.of("MURMURATION_NODE", "n9", "MURMURATION_MEMBERS", "n1, n2", "MURMURATION_DATA_DIR", "here"),
+                "--node",
+                "n2");
+
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void namesTheReferenceFilesThatAreMissing() throws IOException {
+        Files.writeString(folder.resolve("reference.conf"), "murmuration.bootstrap.storage = on\na = ${pekko.b}");
+        ClassLoader original = Thread.currentThread().getContextClassLoader();
+        try (URLClassLoader shaded =
+                new URLClassLoader(new URL[] {folder.toUri().toURL()}, null)) {
+            Thread.currentThread().setContextClassLoader(shaded);
+
+            assertThatThrownBy(NodeConfigTest::load)
+                    .isInstanceOf(NodeStartException.class)
+                    .hasMessageContaining("The reference.conf of murmuration-framework, pekko-actor, ")
+                    .hasMessageContaining("AppendingTransformer");
+        } finally {
+            Thread.currentThread().setContextClassLoader(original);
+        }
     }
 
     @Test
@@ -207,6 +267,19 @@ final class NodeConfigTest {
         System.arraycopy(new String[] {"--node", "n1", "--members", "n1,n2"}, 0, all, 0, 4);
         System.arraycopy(options, 0, all, 4, options.length);
         return NodeConfig.load(Map.of(), all);
+    }
+
+    private static List<String> warningsOf(Map<String, String> environment, String... options) {
+        Logger logger = (Logger) LoggerFactory.getLogger(NodeConfig.class);
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        logger.addAppender(events);
+        try {
+            NodeConfig.load(environment, options);
+        } finally {
+            logger.detachAppender(events);
+        }
+        return events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
     private void application(String text) throws IOException {

@@ -1,0 +1,75 @@
+package io.murmuration.bootstrap;
+
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import java.util.List;
+import java.util.Map;
+
+/** Names the faults of an application's build that would otherwise appear as obscure errors of Pekko. */
+final class ClassPathCheck {
+    /** For each library that a node needs, a key that only its {@code reference.conf} defines. */
+    private static final Map<String, String> KEYS = Map.of(
+            "murmuration-framework", "murmuration.election-timeout",
+            "murmuration-cluster-bootstrap", "murmuration.bootstrap.storage",
+            "pekko-actor", "pekko.actor.creation-timeout",
+            "pekko-actor-typed", "pekko.actor.typed.restart-stash-capacity",
+            "pekko-cluster", "pekko.cluster.gossip-interval",
+            "pekko-persistence", "pekko.persistence.max-concurrent-recoveries",
+            "pekko-remote", "pekko.remote.artery.transport",
+            "pekko-serialization-jackson", "pekko.serialization.jackson.jackson-modules",
+            "pekko-stream", "pekko.stream.materializer.max-input-buffer-size");
+
+    private ClassPathCheck() {}
+
+    /** Refuses a class path that has lost a {@code reference.conf}, as a shaded jar does unless it appends them. */
+    static void requireReferenceFiles() {
+        ConfigObject reference = ConfigFactory.parseResources("reference.conf").root();
+        List<String> missing = KEYS.entrySet().stream()
+                .filter(library -> !defines(reference, library.getValue()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new IllegalArgumentException("The reference.conf of " + String.join(", ", missing)
+                    + " is missing from the class path. A shaded jar must append all reference.conf files into"
+                    + " one; with maven-shade-plugin, add an AppendingTransformer for that resource.");
+        }
+    }
+
+    /**
+     * The remedy for a failure to create the ActorSystem that mixed library versions have caused.
+     *
+     * @param failure the failure's message
+     * @return text to append to the message; empty if the failure has another cause
+     */
+    static String remedyFor(String failure) {
+        if (failure.contains("requires Jackson Databind version")) {
+            return ". The Jackson modules on the class path have different versions; import"
+                    + " com.fasterxml.jackson:jackson-bom, 2.19 or newer, in dependencyManagement.";
+        }
+        if (failure.contains("depend on older versions of related artifacts")) {
+            return " To align them, import org.apache.pekko:pekko-bom_2.13 in dependencyManagement.";
+        }
+        return "";
+    }
+
+    /** Does not resolve the configuration, which fails when a file is missing. */
+    private static boolean defines(ConfigObject root, String path) {
+        ConfigValue value = root;
+        for (String key : ConfigUtil.splitPath(path)) {
+            if (!(value instanceof ConfigObject object)) {
+                return value != null;
+            }
+            try {
+                value = object.get(key);
+            } catch (ConfigException.NotResolved substitution) {
+                // An application's own reference.conf may merge a substitution into this object.
+                return true;
+            }
+        }
+        return value != null;
+    }
+}
