@@ -86,7 +86,7 @@ final class LayoutCheck {
 
     private boolean mayBeHeader(CsvRow row) {
         long names = knownNames(row);
-        if (names >= 2) {
+        if (names >= 2 || hasGeneratedNames(row)) {
             return true;
         }
         boolean hasNumber = Stream.of(columns.id(), columns.from(), columns.to(), columns.amount())
@@ -118,6 +118,16 @@ final class LayoutCheck {
                 throw unusableHeader(row);
             }
         }
+    }
+
+    /** Spreadsheets and databases invent headers such as {@code Column1,Column2,Column3,Column4}. */
+    private static boolean hasGeneratedNames(CsvRow row) {
+        List<String> stems = Columns.names(row).stream()
+                .limit(Columns.NAMES.size())
+                .map(name -> name.replaceAll("[0-9]", ""))
+                .toList();
+        return Collections.frequency(stems, stems.isEmpty() ? "" : stems.get(0)) == Columns.NAMES.size()
+                && stems.get(0).chars().anyMatch(Character::isLetter);
     }
 
     private static long knownNames(CsvRow row) {

@@ -75,6 +75,7 @@ class PaymentFileTest {
                 "id,to,amount | no column named from.",
                 "id,from,to,amount (EUR) | no column named amount",
                 "id,from,to,amount,To | more than one column named to",
+                "Column1,Column2,Column3,Column4 | no column named id or from or to or amount",
                 "Nr,An,Von,Betrag | no column named id or from or to or amount",
                 "ref,payee,payer,sum,2031 | no column named id",
                 "# id,to,from,amount | no column named id.",
