@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The benchmark of the cluster runs and reports what it says; no figure is judged. */
+@Tag("extended")
 final class CounterBenchmarkIT {
     @TempDir
     private Path folder;

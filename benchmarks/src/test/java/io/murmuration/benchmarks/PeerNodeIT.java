@@ -18,10 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes of the counters as processes, spoken to over the protocol by which several systems are compared. */
+@Tag("extended")
 final class PeerNodeIT {
     private static final Duration START = Duration.ofMinutes(2);
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is in memory is bounded while one node of three hangs and the others write as fast as they can. */
+@Tag("extended")
 final class BoundsIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(30);

@@ -9,10 +9,18 @@ import io.murmuration.testkit.jvm.JvmNode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Three nodes with a replica each, and one without that asks them. */
+@Tag("extended")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ClientIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final int SOME = 300;
@@ -33,12 +41,14 @@ final class ClientIT {
             "-Dmurmuration.bootstrap.storage=off",
             "-Dmurmuration.bootstrap.management=off");
 
-    @AfterEach
+    @AfterAll
     void close() {
         cluster.close();
     }
 
+    /** The first one, since it asks before the group exists. */
     @Test
+    @Order(1)
     void asksExactlyOnceAndReadsWhatWasAcknowledgedWhileLeadersDie() throws Exception {
         cluster.run(() -> {
             web.begin().awaitReady(LONG);
@@ -97,7 +107,9 @@ final class ClientIT {
     void saysWhatItKnowsWhenNobodyAnswersAndGoesOnWhenTheyDo() throws Exception {
         cluster.run(() -> {
             nodes.start();
-            web.begin().awaitReady(LONG);
+            if (!web.isRunning()) {
+                web.begin().awaitReady(LONG);
+            }
             assertThat(web.ask("both some 60s").join()).isEqualTo("done 1");
 
             nodes.all().forEach(JvmNode::kill);

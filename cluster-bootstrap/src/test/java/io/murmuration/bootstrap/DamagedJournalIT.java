@@ -20,10 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.SpawnProtocol;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One byte of a stopped node's journal changes: the node never serves it, and says where it is and what it means. */
+@Tag("extended")
 class DamagedJournalIT {
     private static final Duration LONG = Duration.ofSeconds(60);
 

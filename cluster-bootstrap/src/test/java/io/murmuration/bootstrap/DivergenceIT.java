@@ -8,10 +8,12 @@ import io.murmuration.testkit.jvm.JvmNode;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One node of three folds otherwise than the others: it stops itself, and comes back with their state. */
+@Tag("extended")
 final class DivergenceIT {
     private static final Duration LONG = TallyNodes.LONG;
     /** Replicas compare every 4,096 entries. */

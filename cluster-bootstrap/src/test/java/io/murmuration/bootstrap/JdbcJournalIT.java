@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes, each with a database of its own in place of the embedded journal: what was acknowledged is there. */
+@Tag("extended")
 final class JdbcJournalIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final int SOME = 200;

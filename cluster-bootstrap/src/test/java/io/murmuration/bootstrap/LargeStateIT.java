@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * A large state is taken, pulled, installed and recovered at the default election time-out of 500 ms, while others
  * write: nobody stands for election, and no ask fails. It prints how long each step took.
  */
+@Tag("extended")
 final class LargeStateIT {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final int BLOCK_BYTES = 64 << 10;

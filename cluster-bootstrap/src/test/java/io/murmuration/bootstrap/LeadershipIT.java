@@ -10,29 +10,54 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * Leadership leaves a node whose disk or fold hangs, one that is stopped, and one that an operator names another for.
  */
+@Tag("extended")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class LeadershipIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final Duration T = Duration.ofMillis(500);
     /** Protocol rule Election 8: 4 T. */
     private static final Duration STALL = T.multipliedBy(4);
 
-    private final JvmCluster cluster = JvmCluster.create();
+    /** For the ordered tests. The one with a stall is first: a recent transfer would delay the reaction to it. */
+    private final JvmCluster shared = JvmCluster.create();
+
+    private final TallyNodes sharedNodes = new TallyNodes(shared, Faults.class);
+    private JvmCluster cluster;
+    private int origins;
+
+    @BeforeEach
+    void create() {
+        cluster = JvmCluster.create();
+    }
 
     @AfterEach
     void close() {
         cluster.close();
     }
 
-    private static List<TallyLoad> load(List<JvmNode> on) {
+    @AfterAll
+    void closeShared() {
+        shared.close();
+    }
+
+    private List<TallyLoad> load(List<JvmNode> on) {
         List<TallyLoad> loads = new ArrayList<>();
         on.forEach(node -> {
-            TallyLoad load = new TallyLoad(node, node.name());
+            TallyLoad load = new TallyLoad(node, node.name() + "-" + origins++);
             load.slow(true);
             loads.add(load);
         });
@@ -53,9 +78,10 @@ final class LeadershipIT {
     }
 
     @Test
+    @Order(1)
     void leadershipLeavesANodeWhoseDiskHangsWithinTwoStallTimeouts() throws Exception {
-        TallyNodes nodes = new TallyNodes(cluster, Faults.class);
-        cluster.run(() -> {
+        TallyNodes nodes = sharedNodes;
+        shared.run(() -> {
             nodes.start();
             JvmNode stalled = nodes.leader(nodes.all());
             List<TallyLoad> loads = load(nodes.others(stalled));
@@ -99,9 +125,10 @@ final class LeadershipIT {
     }
 
     @Test
+    @Order(3)
     void leaderThatIsTerminatedHandsOverFirst() throws Exception {
-        TallyNodes nodes = new TallyNodes(cluster, Faults.class);
-        cluster.run(() -> {
+        TallyNodes nodes = sharedNodes;
+        shared.run(() -> {
             nodes.start();
             JvmNode leaving = nodes.leader(nodes.all());
             List<JvmNode> others = nodes.others(leaving);
@@ -126,6 +153,7 @@ final class LeadershipIT {
             assertThat(took).isLessThan(T.multipliedBy(12));
             assertThat(TallyNodes.status(others.get(0), "term")).isEqualTo(term + 1);
         });
+        shared.close();
     }
 
     /** With such a T nobody stands in time who waits for it. */
@@ -155,9 +183,10 @@ final class LeadershipIT {
     }
 
     @Test
+    @Order(2)
     void leadershipGoesWhereAnOperatorOrders() throws Exception {
-        TallyNodes nodes = new TallyNodes(cluster, Faults.class);
-        cluster.run(() -> {
+        TallyNodes nodes = sharedNodes;
+        shared.run(() -> {
             nodes.start();
             List<TallyLoad> loads = load(nodes.all());
             for (int round = 0; round < 5; round++) {

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node of three loses its disk under load: the group goes on, and the node says why it waits and votes nowhere. */
+@Tag("extended")
 final class LostDiskIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final int SOME = 200;

@@ -15,9 +15,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group that one node founded grows to five and shrinks again under load; a wiped node is replaced. */
+@Tag("extended")
 final class MembersIT {
     private static final int SOME = 100;
 

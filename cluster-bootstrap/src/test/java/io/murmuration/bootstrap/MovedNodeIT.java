@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A node is started elsewhere under its name, with its folder: nobody orders anything, and all find it by their
  * cluster.
  */
+@Tag("extended")
 final class MovedNodeIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final int SOME = 100;

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node says that cannot start, in a process of its own. */
+@Tag("extended")
 final class NodeStartIT {
     private static final Duration LONG = Duration.ofMinutes(2);
 

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica that fails starts anew in its place, within the same process, and takes part again (F5). */
+@Tag("extended")
 class ReplicaRestartIT {
     /** How many folds of {@link Poison} still fail, on whichever nodes come first. */
     private static final AtomicInteger FAILURES = new AtomicInteger();

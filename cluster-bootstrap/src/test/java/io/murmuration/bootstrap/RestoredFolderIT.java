@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An older copy takes the place of a node's folder, which nobody should do: the node itself says that it does not
  * count.
  */
+@Tag("extended")
 final class RestoredFolderIT {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final List<String> NAMES = List.of("n1", "n2", "n3");

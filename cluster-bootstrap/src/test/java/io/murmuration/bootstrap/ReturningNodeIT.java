@@ -8,9 +8,11 @@ import io.murmuration.testkit.jvm.JvmNode;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that was restarted takes part again, also where nobody writes, and for longer than Artery's tables last. */
+@Tag("extended")
 final class ReturningNodeIT {
     private static final Duration LONG = TallyNodes.LONG;
     /** A minute by default: how often Artery makes the table by which it shortens recipients. */

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each of five nodes is stopped by SIGTERM and started again, one after the other, and nobody who asks sees it. */
+@Tag("extended")
 final class RollingRestartIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final int NODES = 5;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first seed node is away for longer than all that Artery and the cluster wait for. */
+@Tag("extended")
 final class SeedNodeAwayIT {
     private static final Duration LONG = TallyNodes.LONG;
 

@@ -12,11 +12,13 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Three nodes that take a snapshot each 512 KiB of log and keep nothing that it includes (§7), under load. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 final class SnapshotIT {
     private static final Duration LONG = TallyNodes.LONG;
     /** 8 MiB of state, in chunks of 16 KiB: so a pull takes a while. */

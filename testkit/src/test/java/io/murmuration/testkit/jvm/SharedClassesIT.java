@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 final class SharedClassesIT {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ARCHIVE = "-XX:SharedArchiveFile=";

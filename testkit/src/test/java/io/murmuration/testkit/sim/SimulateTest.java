@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ final class SimulateTest {
     /** Each trace takes a cold JVM several seconds, and many more beside other builds. */
     @Test
     @Timeout(240)
+    @Tag("extended")
     void givesTheSameTraceInEveryProcessAndOnEveryJdk() throws Exception {
         List<Path> traces = new ArrayList<>();
         List<Path> javas = javas();

@@ -19,41 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The simulator itself, and the group in it. Three minutes are what the seeds of each build may take on two cores. */
+/** The simulator itself, and the group in it. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class SimulationTest {
-    private static final long SEEDS = Long.getLong("murmuration.seeds", 2_000);
-
-    @Test
-    void holdsAllInvariantsAndRecoversInMixedWorlds() throws InterruptedException {
-        Seeds run = new Seeds(SimulatedCluster.of(Registers.machine()), Registers::next, processors());
-
-        Seeds.Sum sum = run.run(1, SEEDS);
-
-        assertThat(run.violations()).isEmpty();
-        System.out.println(sum);
-        // Not vacuous: leaders change, calls are answered, and some callers are left in doubt.
-        assertThat(sum.total().leaders()).isGreaterThan(2 * SEEDS);
-        assertThat(sum.total().answered()).isGreaterThan(50 * SEEDS);
-        assertThat(sum.total().unknown()).isPositive();
-        assertThat(sum.total().failed()).isPositive();
-        assertThat(sum.total().groups()).isGreaterThan(SEEDS + SEEDS / 4);
-    }
-
-    @Test
-    void holdsInWorldsOfSeveralGroups() throws InterruptedException {
-        Seeds run = new Seeds(SimulatedCluster.of(Registers.machine()).groups(4), Registers::next, processors());
-
-        // At least 50, however few are asked for: what is looked for below is rare.
-        Seeds.Sum sum = run.run(1, Math.max(50, SEEDS / 40));
-
-        assertThat(run.violations()).isEmpty();
-        assertThat(sum.total().groups()).isEqualTo(4 * sum.seeds());
-        // Not vacuous: groups fall asleep, and lose in their sleep whom they rely on.
-        assertThat(sum.total().dozes()).isGreaterThan(5 * sum.seeds());
-        assertThat(sum.total().silences()).isGreaterThan(sum.seeds() / 5);
-    }
-
     @Test
     void groupsDozeWhereNothingGoesOnAndNeverWhereThereIsOneOnly() {
         SimulatedCluster<?> cluster = SimulatedCluster.of(Registers.machine()).faults();
@@ -102,17 +70,6 @@ final class SimulationTest {
         assertThat(lines).anyMatch(line -> line.matches(".* n\\d\\.d +log +n\\d\\.d/log .*"));
         assertThat(lines)
                 .anyMatch(line -> line.matches(".* n\\d +heartbeats n\\d/heartbeats Beats.*Beat\\[.*Beat\\[.*"));
-    }
-
-    @Test
-    void holdsInGroupsOfOneTwoThreeAndSeven() throws InterruptedException {
-        for (int nodes : List.of(1, 2, 3, 7)) {
-            Seeds run = new Seeds(SimulatedCluster.of(Registers.machine()).nodes(nodes), Registers::next, processors());
-
-            run.run(1, SEEDS / 20);
-
-            assertThat(run.violations()).as("%d nodes", nodes).isEmpty();
-        }
     }
 
     @Test
@@ -385,8 +342,4 @@ final class SimulationTest {
 
     /** A command that names something. */
     record Name(String text) implements Command<String> {}
-
-    private static int processors() {
-        return Runtime.getRuntime().availableProcessors();
-    }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * model.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("slow")
 final class FenceSpecificationIT {
     /** An entry is committed and on all nodes; the leader may add another, and a second term may begin. */
     private static final Model COMMITTED = Model.of("Fence.cfg");
@@ -46,7 +47,6 @@ final class FenceSpecificationIT {
                 Arguments.of("a crash in an election", ELECTION, 3_024L));
     }
 
-    @Tag("slow")
     @ParameterizedTest(name = "{0}")
     @MethodSource("bounds")
     void losesNothingBehindTheFence(String bounds, Model model, long states) {
@@ -76,7 +76,6 @@ final class FenceSpecificationIT {
                 Arguments.of(FIGURE_8, "old term by count", "ElectableHasCommitted"));
     }
 
-    @Tag("slow")
     @ParameterizedTest(name = "{1}")
     @MethodSource("rules")
     void missesEachRuleThatIsLeftOut(Model model, String rule, String invariant) {
@@ -95,7 +94,6 @@ final class FenceSpecificationIT {
     }
 
     /** A model in which nothing happens proves nothing. */
-    @Tag("slow")
     @ParameterizedTest(name = "{1}")
     @MethodSource("reached")
     void reachesWhatTheFenceIsFor(Model model, String never) {

@@ -19,12 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command line against real nodes: what people do by hand, and what happens when the launcher goes. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("extended")
 class BankCliIT {
     private static final int NODES = 3;
     private static final int NODES_MAX = 5;

@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a person reads who asks three nodes why: while all is well, while one is frozen, and when two are dead. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("extended")
 class ExplainIT {
     private static final Duration WITHIN = Duration.ofSeconds(60);
     private static final String DOES_NOT_ANSWER =

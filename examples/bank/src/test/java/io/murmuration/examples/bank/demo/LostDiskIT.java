@@ -20,12 +20,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The scene of the lost disk, with three nodes, and what its callers are told. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("extended")
 class LostDiskIT {
     private static final Duration WITHIN = Duration.ofSeconds(30);
 
