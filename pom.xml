@@ -28,6 +28,7 @@
     <module>benchmarks</module>
     <module>examples/counter</module>
     <module>examples/bank</module>
+    <module>compatibility</module>
   </modules>
 
   <properties>

@@ -1,0 +1,161 @@
+package io.murmuration.compatibility.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.compatibility.consumer.programs.EmbeddedProgram;
+import io.murmuration.compatibility.consumer.programs.JournalProgram;
+import io.murmuration.compatibility.consumer.programs.NodeProgram;
+import io.murmuration.compatibility.consumer.programs.TestkitProgram;
+import io.murmuration.testkit.jvm.FreePorts;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The deployed artifacts work as the dependencies of a project that does not inherit this build's versions. */
+@Tag("extended")
+final class ArtifactsIT {
+    private static final String SUCCESS = "sum = 12";
+
+    private Project project;
+
+    @BeforeEach
+    void createProject(@TempDir Path temporary) throws IOException {
+        project = new Project(temporary);
+    }
+
+    @AfterEach
+    void closeProject() throws IOException {
+        project.close();
+    }
+
+    static Stream<Arguments> artifacts() {
+        return Stream.of(
+                Arguments.of("framework", EmbeddedProgram.class),
+                Arguments.of("persistence", JournalProgram.class),
+                Arguments.of("cluster-bootstrap", NodeProgram.class),
+                Arguments.of("testkit", TestkitProgram.class));
+    }
+
+    @ParameterizedTest
+    @MethodSource("artifacts")
+    void worksAsTheOnlyDependencyWithTheVersionsThatThisBuildTests(String module, Class<?> program) throws Exception {
+        project.writePom(Project.murmuration(module), "");
+
+        List<Path> jars = project.classPath();
+
+        assertThat(thirdParty(jars)).isNotEmpty().isSubsetOf(thirdParty(ownClassPath()));
+        assertThat(run(program, jars, 0)).contains(SUCCESS);
+    }
+
+    @Test
+    void theBomAlignsVersionsAndExportsNoTestLibraries() throws Exception {
+        project.writePom(
+                Project.dependency("org.apache.pekko", "pekko-serialization-jackson_2.13", "")
+                        + Project.dependency("com.fasterxml.jackson.core", "jackson-databind", "")
+                        + Project.dependency("io.murmuration", "murmuration-cluster-bootstrap", "")
+                        + Project.dependency("io.murmuration", "murmuration-testkit", ""),
+                Project.importing("io.murmuration", "murmuration-bom", Project.VERSION));
+
+        List<Path> jars = project.classPath();
+
+        assertThat(thirdParty(jars)).isSubsetOf(thirdParty(ownClassPath()));
+        assertThat(run(NodeProgram.class, jars, 0)).contains(SUCCESS);
+        assertThat(deployed("bom", ".pom")).content().doesNotContain("<parent>", "junit", "${");
+    }
+
+    @Test
+    void worksBesideTheApplicationsOwnPekkoJacksonDependency() throws Exception {
+        project.writePom(
+                Project.murmuration("cluster-bootstrap")
+                        + Project.dependency(
+                                "org.apache.pekko", "pekko-serialization-jackson_2.13", Project.version("1.2.1")),
+                "");
+
+        assertThat(run(NodeProgram.class, project.classPath(), 0)).contains(SUCCESS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "com.fasterxml.jackson.core, jackson-databind, 2.19.2, jackson-bom",
+        "org.apache.pekko, pekko-slf4j_2.13, 1.7.0, pekko-bom_2.13"
+    })
+    void namesTheBomThatFixesMixedVersions(String group, String artifact, String version, String bom) throws Exception {
+        project.writePom(
+                Project.murmuration("cluster-bootstrap")
+                        + Project.dependency(group, artifact, Project.version(version)),
+                "");
+
+        assertThat(run(NodeProgram.class, project.classPath(), 1)).contains("The node cannot start: ", bom);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "framework, io/murmuration/Replica",
+        "persistence, io/murmuration/persistence/MurmurationStorage",
+        "cluster-bootstrap, io/murmuration/bootstrap/MurmurationNode",
+        "testkit, io/murmuration/testkit/StateMachineTestKit"
+    })
+    void comesWithSourcesAndJavadoc(String module, String type) throws IOException {
+        try (ZipFile sources = new ZipFile(deployed(module, "-sources.jar").toFile());
+                ZipFile javadoc = new ZipFile(deployed(module, "-javadoc.jar").toFile())) {
+            assertThat(sources.getEntry(type + ".java")).isNotNull();
+            assertThat(javadoc.getEntry(type + ".html")).isNotNull();
+        }
+    }
+
+    @Test
+    void deploysOnlyTheLibraries() {
+        assertThat(Project.STAGING.resolve("io/murmuration").toFile().list())
+                .extracting(name -> name.replace("murmuration-", ""))
+                .containsExactlyInAnyOrder("parent", "bom", "framework", "persistence", "cluster-bootstrap", "testkit");
+    }
+
+    private String run(Class<?> program, List<Path> jars, int exitCode) throws Exception {
+        Path programs = Path.of(
+                program.getProtectionDomain().getCodeSource().getLocation().toURI());
+        String classPath = Stream.concat(jars.stream(), Stream.of(programs))
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
+        String[] ports = FreePorts.take(3).stream().map(String::valueOf).toArray(String[]::new);
+        try (Child java = project.java("-cp", classPath, program.getName(), ports[0], ports[1], ports[2])) {
+            return java.awaitExit(exitCode);
+        }
+    }
+
+    /** The newest file with this suffix: each deployment of a snapshot adds a timestamped one. */
+    private static Path deployed(String module, String suffix) throws IOException {
+        try (Stream<Path> files =
+                Files.list(Project.STAGING.resolve("io/murmuration/murmuration-" + module + "/" + Project.VERSION))) {
+            return files.filter(file -> file.toString().endsWith(suffix))
+                    .max(Path::compareTo)
+                    .orElseThrow();
+        }
+    }
+
+    private static List<Path> ownClassPath() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(Path::of)
+                .toList();
+    }
+
+    private static List<String> thirdParty(List<Path> jars) {
+        return jars.stream()
+                .map(jar -> jar.getFileName().toString())
+                .filter(name -> !name.startsWith("murmuration-"))
+                .toList();
+    }
+}

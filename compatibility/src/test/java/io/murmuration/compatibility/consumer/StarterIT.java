@@ -1,0 +1,179 @@
+package io.murmuration.compatibility.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.murmuration.testkit.jvm.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A copy of the starter builds against the deployed artifacts and runs three nodes, as its README describes. */
+@Tag("extended")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+final class StarterIT {
+    private static final String REPOSITORY = "-Dmurmuration.repository=" + Project.STAGING.toUri();
+    private static final Duration LONG = Duration.ofMinutes(2);
+    private static final int TERMINATED = 143;
+
+    private final int port = freeBasePort();
+    private Project project;
+
+    @BeforeEach
+    void copyTheStarter(@TempDir Path temporary) throws IOException {
+        project = new Project(temporary);
+        for (String path : List.of("pom.xml", "run-cluster", "src")) {
+            project.copy(Project.STARTER.resolve(path), path);
+        }
+    }
+
+    @AfterEach
+    void closeProject() throws IOException {
+        project.close();
+    }
+
+    @Test
+    void passesItsTestSurvivesALeaderKillAndKeepsItsStateOverARestart() throws Exception {
+        assertThat(project.maven("test", REPOSITORY)).contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+
+        survivesALeaderKill();
+
+        try (Child cluster = runCluster()) {
+            for (int n = 1; n <= 3; n++) {
+                assertThat(Http.get(port + n, "/items/bolt")).isEqualTo("200 5");
+            }
+            assertThat(Http.post(port + 1, "/items/bolt/reserve/6")).contains("409 ", "Only 5 of bolt in stock.");
+            assertThat(Http.post(port + 1, "/items/bolt/restock/0")).startsWith("400 ");
+            stop(cluster);
+        }
+    }
+
+    @Test
+    void runsAsAShadedJar() throws Exception {
+        // Without it the jar cannot reach target/lib.
+        project.editPom("<classpathPrefix>lib/<", "<classpathPrefix>nowhere/<");
+
+        survivesALeaderKill("-Pshaded");
+    }
+
+    @Test
+    void namesTheCauseWhenShadingDropsReferenceFiles() throws Exception {
+        project.editPom("<resource>reference.conf<", "<resource>other.conf<");
+        project.maven("package", "-Pshaded", "-DskipTests", REPOSITORY);
+
+        try (Child node = project.java("-jar", "target/inventory.jar", "--node", "n1")) {
+            assertThat(node.awaitExit(1)).contains("The reference.conf of ", "AppendingTransformer");
+        }
+    }
+
+    @Test
+    void runsWithJackson219() throws Exception {
+        project.editPom(
+                "</properties>\n\n",
+                "</properties>" + Project.importing("com.fasterxml.jackson", "jackson-bom", "2.19.2"));
+
+        survivesALeaderKill();
+
+        assertThat(libraries("jackson-")).hasSize(8).allMatch(jar -> jar.endsWith("-2.19.2.jar"));
+    }
+
+    @Test
+    void runsWithPekko17() throws Exception {
+        project.editPom(
+                "</properties>\n\n",
+                "</properties>" + Project.importing("org.apache.pekko", "pekko-bom_2.13", "1.7.0"));
+        // A node does not use it, and not every mirror has this version.
+        project.editPom(
+                "murmuration-cluster-bootstrap</artifactId>",
+                "murmuration-cluster-bootstrap</artifactId><exclusions><exclusion><groupId>org.apache.pekko</groupId>"
+                        + "<artifactId>pekko-discovery_2.13</artifactId></exclusion></exclusions>");
+
+        survivesALeaderKill();
+
+        assertThat(libraries("pekko-cluster")).isNotEmpty().allMatch(jar -> jar.endsWith("-1.7.0.jar"));
+    }
+
+    /** Leaves 5 bolts in stock. */
+    private void survivesALeaderKill(String... mavenArguments) throws Exception {
+        try (Child cluster = runCluster(mavenArguments)) {
+            assertThat(Http.post(port + 1, "/items/bolt/restock/10")).isEqualTo("200 10");
+            assertThat(Http.post(port + 2, "/items/bolt/reserve/3")).isEqualTo("200 7");
+            assertThat(Http.get(port + 21, "/cluster/members")).startsWith("200 ");
+            String answer =
+                    await().atMost(LONG).until(() -> Http.get(port + 1, "/leader"), it -> it.matches("200 n\\d"));
+            int leader = Integer.parseInt(answer.substring("200 n".length()));
+
+            cluster.killDescendant(Long.parseLong(Files.readString(project.resolve("data/n" + leader + ".pid"))
+                    .strip()));
+
+            assertThat(Http.post(port + leader % 3 + 1, "/items/bolt/reserve/2"))
+                    .isEqualTo("200 5");
+            assertThat(Http.get(port + (leader + 1) % 3 + 1, "/items/bolt")).isEqualTo("200 5");
+            stop(cluster);
+        }
+    }
+
+    private Child runCluster(String... mavenArguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of("./run-cluster", REPOSITORY));
+        command.addAll(List.of(mavenArguments));
+        ProcessBuilder builder = project.command(command);
+        builder.environment().put("PORT", String.valueOf(port));
+        Child cluster = new Child(builder);
+        try {
+            cluster.awaitOutput("Three nodes are running.");
+            for (int n = 1; n <= 3; n++) {
+                int management = port + 20 + n;
+                await().atMost(LONG).until(() -> Http.get(management, "/ready"), it -> it.startsWith("200 "));
+            }
+            return cluster;
+        } catch (IOException | RuntimeException | AssertionError failure) {
+            cluster.close();
+            throw failure;
+        }
+    }
+
+    private void stop(Child cluster) throws Exception {
+        cluster.terminate();
+        cluster.awaitExit(TERMINATED);
+        assertThat(isFree(port)).as("all nodes have exited").isTrue();
+    }
+
+    private List<String> libraries(String prefix) throws IOException {
+        try (Stream<Path> jars = Files.list(project.resolve("target/lib"))) {
+            return jars.map(jar -> jar.getFileName().toString())
+                    .filter(name -> name.startsWith(prefix))
+                    .toList();
+        }
+    }
+
+    private static int freeBasePort() {
+        return Stream.generate(() -> FreePorts.take(1).get(0))
+                .filter(StarterIT::isFree)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isFree(int basePort) {
+        return IntStream.of(1, 2, 3, 11, 12, 13, 21, 22, 23).allMatch(offset -> {
+            try (ServerSocket socket = new ServerSocket(basePort + offset, 1, InetAddress.getLoopbackAddress())) {
+                return socket.isBound();
+            } catch (IOException taken) {
+                return false;
+            }
+        });
+    }
+}
