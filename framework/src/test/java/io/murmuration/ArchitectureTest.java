@@ -35,11 +35,11 @@ final class ArchitectureTest {
 
     private static final Pattern CORE_PACKAGE = Pattern.compile("io\\.murmuration\\.core\\.(\\w+)(\\..*)?");
 
-    /** Leaves tests out wherever the build puts them: a second JDK has a folder of its own. */
+    /** This module's main classes, wherever the build puts them: no tests, and not the journal that it depends on. */
     static final class MainClasses implements ImportOption {
         @Override
         public boolean includes(Location location) {
-            return !location.contains("/test-classes/");
+            return !location.contains("/test-classes/") && !location.contains("io/murmuration/persistence/");
         }
     }
 
