@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a whole file against its layout before the first payment is sent. A row that may be a header for the payments
@@ -27,6 +28,7 @@ final class LayoutCheck {
     /** Rows that may be headers, in file order. */
     private final List<CsvRow> suspects = new ArrayList<>();
 
+    private @Nullable CsvRow firstPayment;
     private long lastPaymentLine;
     private int fewestFields = Integer.MAX_VALUE;
 
@@ -65,6 +67,9 @@ final class LayoutCheck {
 
     private void checkRow(CsvRow row) throws PaymentFileException {
         if (columns.resemblesPayment(row)) {
+            if (firstPayment == null) {
+                firstPayment = row;
+            }
             lastPaymentLine = row.line();
             fewestFields = Math.min(fewestFields, row.fields().size());
             accounts.add(row.field(columns.from()));
@@ -89,42 +94,71 @@ final class LayoutCheck {
         if (names >= 2 || hasGeneratedNames(row)) {
             return true;
         }
-        boolean hasNumber = Stream.of(columns.id(), columns.from(), columns.to(), columns.amount())
-                .anyMatch(index -> Columns.isNumber(row.field(index)));
-        boolean hasNumberedId =
-                row.fields().size() > 1 && row.field(columns.id()).chars().anyMatch(Character::isDigit);
-        if (hasNumber || (hasNumberedId && names == 0)) {
+        String amount = row.field(columns.amount());
+        if (Columns.isNumber(amount) || (hasNumberedId(row) && amount.matches("[0-9].*"))) {
             return false;
         }
         // Catches "payment_id,to_account,from_account" and a header with a separator of its own.
         List<String> words = List.of(NON_LETTERS.split(row.text().toLowerCase(Locale.ROOT), -1));
-        if (names == 1 || Columns.NAMES.stream().filter(words::contains).count() >= 3) {
+        boolean twoParties =
+                !row.field(columns.from()).isEmpty() && !row.field(columns.to()).isEmpty();
+        if (Columns.NAMES.stream().filter(words::contains).count() >= 3 || (twoParties && isAtTop(row))) {
             return true;
         }
-        boolean atTop = layout.header() == null && lastPaymentLine == 0;
-        return !row.field(columns.from()).isEmpty()
-                && !row.field(columns.to()).isEmpty()
-                && (atTop || !row.field(columns.amount()).isEmpty());
+        boolean hasNumber = Stream.of(columns.id(), columns.from(), columns.to())
+                .anyMatch(index -> Columns.isNumber(row.field(index)));
+        if (hasNumber || (hasNumberedId(row) && names == 0)) {
+            return false;
+        }
+        return names == 1 || (twoParties && !amount.isEmpty());
+    }
+
+    /** Whether a row precedes all payments of a file without a known header, which is where a header would be. */
+    private boolean isAtTop(CsvRow row) {
+        return layout.header() == null && (firstPayment == null || row.line() < firstPayment.line());
+    }
+
+    private boolean hasNumberedId(CsvRow row) {
+        return row.fields().size() > 1 && row.field(columns.id()).chars().anyMatch(Character::isDigit);
     }
 
     private void checkSuspects() throws PaymentFileException {
         accounts.remove("");
         for (CsvRow row : suspects) {
             boolean footer = lastPaymentLine > 0 && row.line() > lastPaymentLine;
-            // "rent,alice,bob,ten" is a bad payment, not a header, if other rows use one of its accounts.
-            boolean badPayment = knownNames(row) < 2
-                    && (accounts.contains(row.field(columns.from())) || accounts.contains(row.field(columns.to())));
-            if (!footer && !badPayment) {
+            if (!footer && !isBadPayment(row)) {
                 throw unusableHeader(row);
             }
         }
+    }
+
+    /**
+     * "rent,alice,bob,ten" is a bad payment if other rows use one of its accounts. An account may also be named like a
+     * column, as "customer" is, so a row at the top needs a numbered id as well, or one of the same series as the next.
+     */
+    private boolean isBadPayment(CsvRow row) {
+        if (knownNames(row) > 0) {
+            return false;
+        }
+        boolean knownAccount =
+                accounts.contains(row.field(columns.from())) || accounts.contains(row.field(columns.to()));
+        if (!isAtTop(row)) {
+            return knownAccount;
+        }
+        boolean sameSeries = firstPayment != null
+                && withoutDigits(row.field(columns.id())).equals(withoutDigits(firstPayment.field(columns.id())));
+        return hasNumberedId(row) && (knownAccount || sameSeries);
+    }
+
+    private static String withoutDigits(String text) {
+        return text.replaceAll("[0-9]", "");
     }
 
     /** Spreadsheets and databases invent headers such as {@code Column1,Column2,Column3,Column4}. */
     private static boolean hasGeneratedNames(CsvRow row) {
         List<String> stems = Columns.names(row).stream()
                 .limit(Columns.NAMES.size())
-                .map(name -> name.replaceAll("[0-9]", ""))
+                .map(LayoutCheck::withoutDigits)
                 .toList();
         return Collections.frequency(stems, stems.isEmpty() ? "" : stems.get(0)) == Columns.NAMES.size()
                 && stems.get(0).chars().anyMatch(Character::isLetter);

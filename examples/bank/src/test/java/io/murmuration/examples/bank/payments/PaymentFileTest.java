@@ -76,6 +76,7 @@ class PaymentFileTest {
                 "id,from,to,amount (EUR) | no column named amount",
                 "id,from,to,amount,To | more than one column named to",
                 "Column1,Column2,Column3,Column4 | no column named id or from or to or amount",
+                "uuid4,to_account,from_account,amount_cents | no column named id or from or to or amount",
                 "Nr,An,Von,Betrag | no column named id or from or to or amount",
                 "ref,payee,payer,sum,2031 | no column named id",
                 "# id,to,from,amount | no column named id.",
@@ -86,6 +87,24 @@ class PaymentFileTest {
         assertRefused(header + "\n" + ROWS, "line 1 ", fault);
         assertRefused("Payroll\n\n" + header + "\n" + ROWS, "line 3 ", fault);
         assertRefused("id,from,to,amount\nt0,,ann,1\n" + header + "\n" + ROWS, "line 3 ", fault);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Q4 ref,Payee,Payer,Sum",
+                "1,An,Von,Betrag",
+                "rent,ann,joe,ten",
+                "ref,merchant,customer,amount",
+                "ref,merchant,customer,cents"
+            })
+    void refusesAFirstRowThatMayBeAHeaderAlthoughItResemblesABadPayment(String header) {
+        assertRefused(header + "\nt0,merchant,ann,1\n" + ROWS, "line 1 ", "looks like a header");
+    }
+
+    @Test
+    void reportsABadRowBelowTheTopIfOtherRowsUseItsAccounts() throws Exception {
+        assertThat(read("id,from,to,amount\nrent,ann,joe,ten\n" + ROWS)).containsExactlyElementsOf(badThenPayments(2));
     }
 
     @Test
@@ -110,7 +129,7 @@ class PaymentFileTest {
             strings = {
                 "t0,,ann,12.00",
                 "t0,sue,max,ten",
-                "rent,ann,joe,ten",
+                "rent7,ann,joe,ten",
                 ",sue,max,7",
                 "t0,ann",
                 "Payroll, May 2031",
