@@ -18,8 +18,7 @@
     <dependency>
       <groupId>io.murmuration</groupId>
       <artifactId>murmuration-persistence</artifactId>
-      <!-- The journal and snapshot store that reference.conf names by default. -->
-      <scope>runtime</scope>
+      <!-- The journal and snapshot store that reference.conf names by default. The framework's code does not import it. -->
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

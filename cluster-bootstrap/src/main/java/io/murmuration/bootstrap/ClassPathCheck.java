@@ -1,5 +1,7 @@
 package io.murmuration.bootstrap;
 
+import com.fasterxml.jackson.core.Version;
+import com.fasterxml.jackson.core.json.PackageVersion;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
@@ -22,10 +24,26 @@ final class ClassPathCheck {
             "pekko-serialization-jackson", "pekko.serialization.jackson.jackson-modules",
             "pekko-stream", "pekko.stream.materializer.max-input-buffer-size");
 
+    /** With an older Jackson, Pekko's serializers fail with a NoSuchMethodError. */
+    private static final int JACKSON_MINOR_MIN = 18;
+
+    private static final String JACKSON_REMEDY =
+            "import com.fasterxml.jackson:jackson-bom, 2.19 or newer, in dependencyManagement.";
+
     private ClassPathCheck() {}
 
-    /** Refuses a class path that has lost a {@code reference.conf}, as a shaded jar does unless it appends them. */
-    static void requireReferenceFiles() {
+    /** Throws an {@link IllegalArgumentException} with the remedy if no node can start on this class path. */
+    static void requireUsable() {
+        requireReferenceFiles();
+        Version jackson = PackageVersion.VERSION;
+        if (jackson.getMinorVersion() < JACKSON_MINOR_MIN) {
+            throw new IllegalArgumentException("Jackson " + jackson + " on the class path is too old for Pekko; "
+                    + JACKSON_REMEDY + " With the Spring Boot parent, set the property jackson-bom.version.");
+        }
+    }
+
+    /** A shaded jar loses all but one {@code reference.conf} unless it appends them. */
+    private static void requireReferenceFiles() {
         ConfigObject reference = ConfigFactory.parseResources("reference.conf").root();
         List<String> missing = KEYS.entrySet().stream()
                 .filter(library -> !defines(reference, library.getValue()))
@@ -47,8 +65,7 @@ final class ClassPathCheck {
      */
     static String remedyFor(String failure) {
         if (failure.contains("requires Jackson Databind version")) {
-            return ". The Jackson modules on the class path have different versions; import"
-                    + " com.fasterxml.jackson:jackson-bom, 2.19 or newer, in dependencyManagement.";
+            return ". The Jackson modules on the class path have different versions; " + JACKSON_REMEDY;
         }
         if (failure.contains("depend on older versions of related artifacts")) {
             return " To align them, import org.apache.pekko:pekko-bom_2.13 in dependencyManagement.";

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * whether or not it could join. Once its journal has failed, nothing that it says could be trusted any more: it ends
  * the JVM with exit code 3. Thread-safe.
  *
- * <p>With {@code pekko.jvm-shutdown-hooks = off} the node ignores SIGTERM and sets no deadline for the exit: the
+ * <p>With {@code pekko.jvm-shutdown-hooks = off} the node installs no shutdown hook and no deadline for the exit: the
  * application, for example a Spring context, finishes its requests and then calls {@link #close}.
  *
  * @since 0.1.0
@@ -86,7 +86,7 @@ public final class MurmurationNode implements AutoCloseable {
     public static MurmurationNode start(Config config) {
         boolean management;
         try {
-            ClassPathCheck.requireReferenceFiles();
+            ClassPathCheck.requireUsable();
             GroupSettings settings = GroupSettings.from(config);
             management = config.getBoolean("murmuration.bootstrap.management");
             LOG.info("[{}] node starts members={}", settings.node(), settings.founders());

@@ -77,7 +77,7 @@ public final class NodeConfig {
     static Config load(Map<String, String> environment, String... options) {
         ConfigFactory.invalidateCaches();
         try {
-            ClassPathCheck.requireReferenceFiles();
+            ClassPathCheck.requireUsable();
             Config explicit = fromOptions(options)
                     .withFallback(spelledOut(ConfigFactory.defaultOverrides(), "system properties"));
             Config variables = fromEnvironment(environment);
@@ -86,7 +86,7 @@ public final class NodeConfig {
             Config defaults = ConfigFactory.parseResources("murmuration-node.conf")
                     .withFallback(ConfigFactory.defaultReferenceUnresolved());
             Config all = own.withFallback(defaults).resolve();
-            warnOfOverriddenVariables(variables, explicit, all);
+            warnOfOverriddenVariables(variables.resolveWith(all), explicit, all);
             Config alone = alone(all);
             GroupSettings settings = GroupSettings.from(alone.withFallback(all));
             requireNames(settings);
@@ -126,7 +126,7 @@ public final class NodeConfig {
             for (Map.Entry<String, ConfigValue> set :
                     variables.withOnlyPath(key).entrySet()) {
                 String path = set.getKey();
-                if (!all.hasPath(path) || !explicit.withOnlyPath(path).isEmpty()) {
+                if (!all.hasPath(path) || !explicit.withOnlyPath(path).root().isEmpty()) {
                     continue;
                 }
                 ConfigValue effective = all.getValue(path);

@@ -113,6 +113,16 @@ final class NodeConfigTest {
     }
 
     @Test
+    void resolvesSubstitutionsInVariablesAndOptions() {
+        Config config = NodeConfig.load(
+                Map.of("MURMURATION_NODE", "n1", "MURMURATION_MEMBERS", "[${murmuration.node}]"),
+                "-Dpekko.cluster.roles=[${murmuration.node}]");
+
+        assertThat(config.getStringList("murmuration.members")).containsExactly("n1");
+        assertThat(config.getStringList("pekko.cluster.roles")).contains("n1");
+    }
+
+    @Test
     void namesTheReferenceFilesThatAreMissing() throws IOException {
         Files.writeString(folder.resolve("reference.conf"), "murmuration.bootstrap.storage = on\na = ${pekko.b}");
         ClassLoader original = Thread.currentThread().getContextClassLoader();

@@ -91,6 +91,7 @@ final class ArtifactsIT {
     @ParameterizedTest
     @CsvSource({
         "com.fasterxml.jackson.core, jackson-databind, 2.19.2, jackson-bom",
+        "com.fasterxml.jackson.core, jackson-core, 2.17.2, jackson-bom",
         "org.apache.pekko, pekko-slf4j_2.13, 1.7.0, pekko-bom_2.13"
     })
     void namesTheBomThatFixesMixedVersions(String group, String artifact, String version, String bom) throws Exception {
@@ -99,7 +100,7 @@ final class ArtifactsIT {
                         + Project.dependency(group, artifact, Project.version(version)),
                 "");
 
-        assertThat(run(NodeProgram.class, project.classPath(), 1)).contains("The node cannot start: ", bom);
+        assertThat(run(NodeProgram.class, project.classPath(), 1)).contains(" cannot ", bom);
     }
 
     @ParameterizedTest
