@@ -42,6 +42,7 @@ final class SealedTypesModule extends Module {
     public void setupModule(SetupContext context) {
         context.appendAnnotationIntrospector(new Permits());
         context.insertAnnotationIntrospector(new Absent());
+        context.addSerializers(new PolymorphicOptionals());
     }
 
     /**

@@ -195,6 +195,17 @@ class CodecUserTest {
                 .isEqualTo(new CodecTypes.Bad<>("no"));
     }
 
+    record FindAll() implements Command<Map<String, List<Optional<CodecTypes.Shape>>>> {}
+
+    @Test
+    void anOptionalOfASealedTypeKeepsItsComponentsInsideCollections() {
+        Codec codec = codec(0L, FindAll.class);
+        Map<String, List<Optional<CodecTypes.Shape>>> found =
+                Map.of("a", List.of(Optional.of(new Circle(7)), Optional.empty()));
+
+        assertThat(codec.decode(codec.encode(found))).isEqualTo(found);
+    }
+
     @Test
     void aGenericStateIsEncodedAsACommandDeclaresIt() {
         Map<String, Long> state = new TreeMap<>(Map.of("a", 1L));
