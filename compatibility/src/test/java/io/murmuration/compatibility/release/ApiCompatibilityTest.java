@@ -14,12 +14,14 @@ import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
+import japicmp.model.JApiField;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -101,6 +103,7 @@ final class ApiCompatibilityTest {
                 "class A { public void m() {} }  | class A {}                                          | false",
                 "class A { public void m() {} }  | class A { public void m() throws Exception {} }     | false",
                 "class A { public void m() {} }  | class A { public void m() {} public void n() {} }   | true",
+                "final class A { public int f; } | final class A { int f; }                            | false",
                 "interface A {}                  | interface A { void m(); }                           | false",
                 "interface A {}                  | interface A { default void m() {} }                 | true",
                 "record A(int a) {}              | record A(int a, int b) {}                           | false",
@@ -131,10 +134,20 @@ final class ApiCompatibilityTest {
     /** The report of japicmp, in which * marks a source incompatibility and ! a binary one; empty if there is none. */
     private static String incompatibilities(List<JApiClass> types) {
         List<JApiClass> broken = new ArrayList<>(types);
-        broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
+        broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible() && !hidesAField(type));
         Options options = Options.newDefault();
         options.setOutputOnlyModifications(true);
         return broken.isEmpty() ? "" : new StdoutOutputGenerator(options, broken).generate();
+    }
+
+    /** In a final class, japicmp does not report a public field that has lost its visibility. */
+    private static boolean hidesAField(JApiClass type) {
+        Optional<AccessModifier> visible = Optional.of(AccessModifier.PUBLIC);
+        return type.getAccessModifier().getOldModifier().equals(visible)
+                && type.getFields().stream()
+                        .map(JApiField::getAccessModifier)
+                        .anyMatch(access -> access.getOldModifier().equals(visible)
+                                && !access.getNewModifier().equals(visible));
     }
 
     private static Path compile(String type, Path directory) throws Exception {
