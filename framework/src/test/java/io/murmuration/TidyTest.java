@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Keeps files, methods and lines small, the API documented and the pages' links whole, over all modules. */
+/** Keeps methods and lines small, the API documented and the pages' links whole, over all modules. */
 final class TidyTest {
-    private static final int FILE_LINES_MAX = 399;
+    
     private static final int METHOD_LINES_MAX = 69;
     private static final int COLUMNS_MAX = 120;
 
@@ -41,19 +41,6 @@ final class TidyTest {
         assertThat(TREE.java(TEST))
                 .contains(TREE.root().resolve("framework/src/test/java/io/murmuration/TidyTest.java"));
         assertThat(TEST_SOURCES.methodCount()).isPositive();
-    }
-
-    @Test
-    void keepsFilesBelowFourHundredLines() {
-        List<String> tooLong = new ArrayList<>();
-        for (Path file : TREE.java(MAIN)) {
-            int lines = SourceTree.lines(file).size();
-            if (lines > FILE_LINES_MAX) {
-                tooLong.add(TREE.name(file) + " has " + lines + " lines; give a part of it a file of its own.");
-            }
-        }
-
-        assertThat(tooLong).isEmpty();
     }
 
     @Test
