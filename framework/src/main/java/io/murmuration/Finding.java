@@ -34,6 +34,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
         /** The members are being changed. */
         MEMBERS_CHANGING,
         /** Leadership is being handed over. */
-        HANDING_OVER
+        HANDING_OVER,
+        /** This node's last snapshot was not kept, so its log is not compacted. */
+        SNAPSHOT_FAILED
     }
 }

@@ -2,6 +2,7 @@ package io.murmuration;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import io.murmuration.core.model.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +32,8 @@ import java.util.OptionalInt;
  * @param priority who of two healthy voters should rather lead: the higher, 0 to 100; votes do not depend on it
  * @param leaseDriftPercent by how many percent two clocks may drift apart, if the leader may confirm reads without a
  *     round of heartbeats; empty if it may not (thesis 6.4.1)
+ * @param featureLevelMax the highest feature level that this node allows its groups to activate
+ * @param snapshotOverrides the names of the groups that keep a snapshot although it failed verification
  * @since 0.1.0
  */
 public record GroupSettings(
@@ -51,7 +54,9 @@ public record GroupSettings(
         String snapshotPlugin,
         String dispatcher,
         int priority,
-        OptionalInt leaseDriftPercent) {
+        OptionalInt leaseDriftPercent,
+        int featureLevelMax,
+        List<String> snapshotOverrides) {
     private static final int COMMAND_BYTES_LIMIT = 128 << 10;
     private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
     /** Holds the largest messages: 128 KiB of commands or replies, or 1,000 heartbeats of up to 160 bytes each. */
@@ -68,6 +73,10 @@ public record GroupSettings(
     public GroupSettings {
         Objects.requireNonNull(journalPlugin);
         founders = List.copyOf(founders);
+        snapshotOverrides = List.copyOf(snapshotOverrides);
+        require(
+                featureLevelMax >= FeatureLevel.BASE && featureLevelMax <= FeatureLevel.LATEST,
+                wrongLevel(String.valueOf(featureLevelMax)));
         require(!node.isBlank(), "murmuration.node is empty; give this node a stable name, for example \"n1\".");
         require(!founders.isEmpty(), "murmuration.members is empty; name the nodes that found the group.");
         require(
@@ -104,6 +113,70 @@ public record GroupSettings(
                 leaseDriftPercent.isEmpty()
                         || (leaseDriftPercent.getAsInt() >= 1 && leaseDriftPercent.getAsInt() <= DRIFT_PERCENT_MAX),
                 WRONG_LEASE);
+    }
+
+    /**
+     * Settings that allow the latest feature level and override no snapshot verification.
+     *
+     * @param node see {@link #node()}
+     * @param founders see {@link #founders()}
+     * @param mayFound see {@link #mayFound()}
+     * @param replaceLost see {@link #replaceLost()}
+     * @param electionTimeout see {@link #electionTimeout()}
+     * @param askTimeout see {@link #askTimeout()}
+     * @param commandBytesMax see {@link #commandBytesMax()}
+     * @param logBytesMax see {@link #logBytesMax()}
+     * @param tailBytesMax see {@link #tailBytesMax()}
+     * @param snapshotEveryBytes see {@link #snapshotEveryBytes()}
+     * @param snapshotBytesMax see {@link #snapshotBytesMax()}
+     * @param gatewayBytesMax see {@link #gatewayBytesMax()}
+     * @param watchBytesMax see {@link #watchBytesMax()}
+     * @param journalPlugin see {@link #journalPlugin()}
+     * @param snapshotPlugin see {@link #snapshotPlugin()}
+     * @param dispatcher see {@link #dispatcher()}
+     * @param priority see {@link #priority()}
+     * @param leaseDriftPercent see {@link #leaseDriftPercent()}
+     */
+    public GroupSettings(
+            String node,
+            List<String> founders,
+            boolean mayFound,
+            boolean replaceLost,
+            Duration electionTimeout,
+            Duration askTimeout,
+            int commandBytesMax,
+            long logBytesMax,
+            long tailBytesMax,
+            long snapshotEveryBytes,
+            long snapshotBytesMax,
+            long gatewayBytesMax,
+            long watchBytesMax,
+            String journalPlugin,
+            String snapshotPlugin,
+            String dispatcher,
+            int priority,
+            OptionalInt leaseDriftPercent) {
+        this(
+                node,
+                founders,
+                mayFound,
+                replaceLost,
+                electionTimeout,
+                askTimeout,
+                commandBytesMax,
+                logBytesMax,
+                tailBytesMax,
+                snapshotEveryBytes,
+                snapshotBytesMax,
+                gatewayBytesMax,
+                watchBytesMax,
+                journalPlugin,
+                snapshotPlugin,
+                dispatcher,
+                priority,
+                leaseDriftPercent,
+                FeatureLevel.LATEST,
+                List.of());
     }
 
     /**
@@ -170,7 +243,23 @@ public record GroupSettings(
                 config.getString("murmuration.snapshot-plugin"),
                 config.getString("murmuration.dispatcher"),
                 config.getInt("murmuration.priority"),
-                drift(config.getString("murmuration.lease-reads")));
+                drift(config.getString("murmuration.lease-reads")),
+                featureLevel(config.getString("murmuration.feature-level-max")),
+                config.getStringList("murmuration.accept-unverified-snapshots"));
+    }
+
+    /** A number above what this build supports is accepted, so that one file serves all builds of an upgrade. */
+    private static int featureLevel(String setting) {
+        if (setting.equals("latest")) {
+            return FeatureLevel.LATEST;
+        }
+        require(setting.matches("[0-9]{1,9}"), wrongLevel(setting));
+        return Math.min(Integer.parseInt(setting), FeatureLevel.LATEST);
+    }
+
+    private static String wrongLevel(String setting) {
+        return "murmuration.feature-level-max is " + setting + "; it must be latest, or a level from "
+                + FeatureLevel.BASE + " to " + FeatureLevel.LATEST + ".";
     }
 
     private static int requireCommandBytes(long bytes) {

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param matched on the leader: the index up to which each other member is known to hold the log; else empty
  * @param why why there is no leader, or why the replica does not take part or is not counted, as a sentence; null when
  *     all is well
+ * @param featureLevel the feature level that is active in this node's log; 0 while the replica does not run
  * @since 0.1.0
  */
 public record Status(
@@ -50,12 +51,59 @@ public record Status(
         List<String> learners,
         @Nullable String change,
         Map<String, Long> matched,
-        @Nullable String why) {
+        @Nullable String why,
+        int featureLevel) {
     /** Copies the collections. */
     public Status {
         members = List.copyOf(members);
         outgoing = List.copyOf(outgoing);
         learners = List.copyOf(learners);
         matched = Map.copyOf(matched);
+    }
+
+    /**
+     * A status at feature level 0.
+     *
+     * @param group see {@link #group()}
+     * @param groupId see {@link #groupId()}
+     * @param node see {@link #node()}
+     * @param role see {@link #role()}
+     * @param term see {@link #term()}
+     * @param leader see {@link #leader()}
+     * @param last see {@link #last()}
+     * @param durable see {@link #durable()}
+     * @param commit see {@link #commit()}
+     * @param applied see {@link #applied()}
+     * @param snapshot see {@link #snapshot()}
+     * @param logBytes see {@link #logBytes()}
+     * @param members see {@link #members()}
+     * @param outgoing see {@link #outgoing()}
+     * @param learners see {@link #learners()}
+     * @param change see {@link #change()}
+     * @param matched see {@link #matched()}
+     * @param why see {@link #why()}
+     */
+    public Status(
+            String group,
+            String groupId,
+            String node,
+            String role,
+            long term,
+            @Nullable String leader,
+            long last,
+            long durable,
+            long commit,
+            long applied,
+            long snapshot,
+            long logBytes,
+            List<String> members,
+            List<String> outgoing,
+            List<String> learners,
+            @Nullable String change,
+            Map<String, Long> matched,
+            @Nullable String why) {
+        this(
+                group, groupId, node, role, term, leader, last, durable, commit, applied, snapshot, logBytes, members,
+                outgoing, learners, change, matched, why, 0);
     }
 }

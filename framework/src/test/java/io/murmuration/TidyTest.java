@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps methods and lines small, the API documented and the pages' links whole, over all modules. */
 final class TidyTest {
-    
+
     private static final int METHOD_LINES_MAX = 69;
     private static final int COLUMNS_MAX = 120;
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.StoreRecord;
@@ -153,6 +154,9 @@ final class Json {
         each.set("voters", array(members.voters(), Json::of));
         each.set("outgoing", array(members.outgoing(), Json::of));
         each.set("learners", array(members.learners(), Json::of));
+        if (members.featureLevel() != FeatureLevel.BASE) {
+            each.put("featureLevel", members.featureLevel());
+        }
         return each;
     }
 

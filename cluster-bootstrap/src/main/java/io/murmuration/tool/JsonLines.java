@@ -57,8 +57,11 @@ final class JsonLines implements EntryWalk.Sink {
         } else if (payload instanceof Payload.MembersSet set) {
             line.put("type", "members");
             line.set("members", Json.of(set.members()));
-        } else {
+        } else if (payload instanceof Payload.NoOp) {
             line.put("type", "no-op");
+        } else {
+            throw new IllegalArgumentException(
+                    "Cannot print an entry of the kind " + payload.getClass().getSimpleName() + ".");
         }
     }
 

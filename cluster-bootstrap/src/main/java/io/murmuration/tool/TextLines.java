@@ -43,7 +43,11 @@ final class TextLines implements EntryWalk.Sink {
         if (payload instanceof Payload.MembersSet set) {
             return "members  " + Words.of(set.members());
         }
-        return "no-op";
+        if (payload instanceof Payload.NoOp) {
+            return "no-op";
+        }
+        throw new IllegalArgumentException(
+                "Cannot print an entry of the kind " + payload.getClass().getSimpleName() + ".");
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.murmuration.tool;
 
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.StoreRecord;
@@ -27,7 +28,8 @@ final class Words {
     static String of(Members members) {
         String text = "voters " + of(members.voters());
         text += members.outgoing().isEmpty() ? "" : ", leaving " + of(members.outgoing());
-        return text + (members.learners().isEmpty() ? "" : ", learners " + of(members.learners()));
+        text += members.learners().isEmpty() ? "" : ", learners " + of(members.learners());
+        return text + (members.featureLevel() == FeatureLevel.BASE ? "" : ", feature level " + members.featureLevel());
     }
 
     private static String of(List<Peer> peers) {

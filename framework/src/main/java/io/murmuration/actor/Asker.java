@@ -5,17 +5,18 @@ import io.murmuration.MurmurationException;
 import io.murmuration.NotAppliedException;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Encodings;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ final class Asker {
     /** No deadline lies further ahead: times of the monotonic clock are compared by difference. */
     private static final Duration FAR = Duration.ofDays(365);
 
+    /** After a refusal of the tagged encoding, it is not tried for this long where the base encoding will do. */
+    private static final Duration BASE_ENCODING_FOR = Duration.ofSeconds(10);
+
     private final String group;
     private final Inbox inbox;
     private final Set<Class<?>> commands;
@@ -33,6 +37,8 @@ final class Asker {
     private final GroupSettings settings;
     private final Executor elsewhere;
     private volatile @Nullable String stopped;
+    /** Until when commands are sent without trying the tagged encoding first, on the monotonic clock. */
+    private volatile long baseUntil = System.nanoTime();
 
     /**
      * Begins.
@@ -72,29 +78,54 @@ final class Asker {
             return refused(new NotAppliedException.Unsupported("No fold for " + name(type) + " in group " + group
                     + "; add .on(" + type.getSimpleName() + ".class, ...)."));
         }
-        IntFunction<String> tooLarge = bytes -> String.format(
-                Locale.ROOT,
-                "Command of %,d bytes exceeds murmuration.command-bytes-max (%,d); split it.",
-                bytes,
-                settings.commandBytesMax());
-        return encoded("Command", command, tooLarge, encoded -> {
-            String unreadable = unreadable(encoded);
-            return unreadable == null
-                    ? tell(new GatewayMessage.Ask(encoded, now, now + nanos, new Promise()))
-                    : refused(new NotAppliedException.Unsupported("Command " + name(type)
-                            + " can be encoded, but not decoded, so that no node could fold it: "
-                            + unreadable));
+        Encodings encodings;
+        try {
+            encodings = codec.encodeForLog(command);
+        } catch (Codec.CodecException unencodable) {
+            return refused(new NotAppliedException.Unsupported(
+                    "Command " + name(type) + " cannot be logged: " + unencodable.getMessage()));
+        }
+        Encoded base = encodings.base();
+        if (!encodings.needsFeatureLevel() || (base != null && now - baseUntil < 0)) {
+            return propose(Objects.requireNonNull(base), now, now + nanos);
+        }
+        // Not exceptionallyCompose, which would wrap each failure in a CompletionException.
+        CompletableFuture<R> result = new CompletableFuture<>();
+        this.<R>propose(encodings.exact(), now, now + nanos).whenComplete((reply, failure) -> {
+            if (!(failure instanceof NotAppliedException.Unsupported)) {
+                complete(result, reply, failure);
+            } else if (base == null) {
+                result.completeExceptionally(
+                        new NotAppliedException.Unsupported(failure.getMessage() + " This value also needs"
+                                + " feature level 1, which is active once all members run this build and"
+                                + " none holds it back with"
+                                + " murmuration.feature-level-max. Without it: " + encodings.whyNoBase()));
+            } else {
+                baseUntil = System.nanoTime() + BASE_ENCODING_FOR.toNanos();
+                this.<R>propose(base, now, now + nanos)
+                        .whenComplete((again, failed) -> complete(result, again, failed));
+            }
         });
+        return result;
     }
 
-    /** No replica skips what is committed: one command that cannot be read would stop all of them for good. */
-    private @Nullable String unreadable(Encoded command) {
-        try {
-            codec.requireDecodable(command);
-            return null;
-        } catch (Codec.CodecException unreadable) {
-            return unreadable.getMessage();
+    private static <R> void complete(CompletableFuture<R> result, R reply, @Nullable Throwable failure) {
+        if (failure == null) {
+            result.complete(reply);
+        } else {
+            result.completeExceptionally(failure);
         }
+    }
+
+    private <R> CompletionStage<R> propose(Encoded command, long askedAt, long deadline) {
+        if (command.size() > settings.commandBytesMax()) {
+            return refused(new NotAppliedException.TooLarge(String.format(
+                    Locale.ROOT,
+                    "Command of %,d bytes exceeds murmuration.command-bytes-max (%,d); split it.",
+                    command.size(),
+                    settings.commandBytesMax())));
+        }
+        return tell(new GatewayMessage.Ask(command, askedAt, deadline, new Promise()));
     }
 
     /** A query that another node is to answer. */
@@ -102,31 +133,21 @@ final class Asker {
         long now = System.nanoTime();
         long nanos = nanos(timeout);
         require(query != null, "The query is null; ask with a value.");
-        IntFunction<String> tooLarge = bytes -> String.format(
-                Locale.ROOT,
-                "Query of %,d bytes exceeds murmuration.command-bytes-max (%,d); ask for less at a time.",
-                bytes,
-                settings.commandBytesMax());
-        return encoded(
-                "Query",
-                query,
-                tooLarge,
-                encoded -> tell(new GatewayMessage.Query(encoded, now, now + nanos, new Promise())));
-    }
-
-    private <R> CompletionStage<R> encoded(
-            String what, Object asked, IntFunction<String> tooLarge, Function<Encoded, CompletionStage<R>> then) {
         Encoded encoded;
         try {
-            encoded = codec.encode(asked);
+            encoded = codec.encode(query);
         } catch (Codec.CodecException unencodable) {
             return refused(new NotAppliedException.Unsupported(
-                    what + " " + name(asked.getClass()) + " cannot be encoded: " + unencodable.getMessage()));
+                    "Query " + name(query.getClass()) + " cannot be encoded: " + unencodable.getMessage()));
         }
         if (encoded.size() > settings.commandBytesMax()) {
-            return refused(new NotAppliedException.TooLarge(tooLarge.apply(encoded.size())));
+            return refused(new NotAppliedException.TooLarge(String.format(
+                    Locale.ROOT,
+                    "Query of %,d bytes exceeds murmuration.command-bytes-max (%,d); ask for less at a time.",
+                    encoded.size(),
+                    settings.commandBytesMax())));
         }
-        return then.apply(encoded);
+        return tell(new GatewayMessage.Query(encoded, now, now + nanos, new Promise()));
     }
 
     /** What is not encoded: a read, or an order. */

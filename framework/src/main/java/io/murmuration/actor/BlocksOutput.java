@@ -30,6 +30,10 @@ final class BlocksOutput extends OutputStream {
         }
     }
 
+    long size() {
+        return builder.size();
+    }
+
     Blocks written() {
         return builder.build();
     }

@@ -1,15 +1,10 @@
 package io.murmuration.actor;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.NotSerializableException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Map;
@@ -20,7 +15,6 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
-import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
@@ -34,51 +28,11 @@ final class CborSerializer extends SerializerWithStringManifest {
 
     private static final String NAME = "murmuration-cbor";
 
+    private final ObjectMapper plain;
     private final ObjectMapper mapper;
     private final ObjectMapper sorting;
-    private final Map<String, Form> allowed = new ConcurrentHashMap<>();
-
-    /**
-     * How values of one type are written and read; all made once. {@code plain} and {@code plainWriter} are null if
-     * only Jackson can read and write them, {@code sorted} if equal values are written alike anyway.
-     */
-    record Form(
-            String manifest,
-            ObjectWriter writer,
-            ObjectReader reader,
-            @Nullable PlainRecord plain,
-            @Nullable PlainRecordWriter plainWriter,
-            @Nullable ObjectWriter sorted) {
-        /** The bytes by which values are compared, given those that were written. */
-        byte[] canonical(Object value, byte[] written) throws IOException {
-            return sorted == null ? written : sorted.writeValueAsBytes(value);
-        }
-
-        byte[] write(Object value) throws IOException {
-            byte[] bytes = plainWriter != null ? plainWriter.write(value) : null;
-            return bytes != null ? bytes : writer.writeValueAsBytes(value);
-        }
-
-        void write(Object value, OutputStream to) throws IOException {
-            writer.writeValue(to, value);
-        }
-
-        Object read(byte[] bytes) throws IOException {
-            Object value = plain != null ? plain.read(bytes) : null;
-            return value != null ? value : present(reader.readValue(bytes));
-        }
-
-        Object read(InputStream bytes) throws IOException {
-            return present(reader.readValue(bytes));
-        }
-
-        private Object present(@Nullable Object value) throws IOException {
-            if (value == null) {
-                throw new NotSerializableException("The bytes hold null instead of a " + manifest + ".");
-            }
-            return value;
-        }
-    }
+    private final RoundTrip roundTrip;
+    private final Map<String, CborForm> allowed = new ConcurrentHashMap<>();
 
     /**
      * Made by Pekko, once for a system.
@@ -86,10 +40,13 @@ final class CborSerializer extends SerializerWithStringManifest {
      * @param system gives the mapper's configuration
      */
     CborSerializer(ExtendedActorSystem system) {
-        this.mapper = JacksonObjectMapperProvider.get(system)
+        this.plain = JacksonObjectMapperProvider.get(system)
                 .create(NAME, Optional.of(new CBORFactory()))
                 .registerModule(new SealedTypesModule());
-        this.sorting = mapper.copy().registerModule(new SortedModule());
+        this.mapper = plain.copy().registerModule(new TaggedEncodingModule(plain));
+        // The module that is registered last wraps a serializer first, and sorting must be outermost.
+        this.sorting = plain.copy().registerModule(new SortedModule()).registerModule(new TaggedEncodingModule(plain));
+        this.roundTrip = new RoundTrip(mapper);
     }
 
     /**
@@ -113,20 +70,23 @@ final class CborSerializer extends SerializerWithStringManifest {
         return mapper;
     }
 
+    /** The mapper without {@link TaggedEncodingModule}. */
+    ObjectMapper plainMapper() {
+        return plain;
+    }
+
+    RoundTrip roundTrip() {
+        return roundTrip;
+    }
+
     /**
      * How values of a type are written and read. Does not allow the type yet.
      *
      * @param type the type, with its arguments if it is generic
      * @return its form
      */
-    Form form(JavaType type) {
-        return new Form(
-                type.toCanonical().intern(), // as those that are read: found without a comparison of letters
-                mapper.writerFor(type),
-                mapper.readerFor(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS),
-                PlainRecord.of(mapper, type),
-                PlainRecordWriter.of(mapper, type),
-                IterationOrder.mayVary(mapper, type) ? sorting.writerFor(type) : null);
+    CborForm form(JavaType type) {
+        return new CborForm(type, plain, mapper, sorting);
     }
 
     /**
@@ -134,7 +94,7 @@ final class CborSerializer extends SerializerWithStringManifest {
      *
      * @param forms the forms of the types
      */
-    void allow(Collection<Form> forms) {
+    void allow(Collection<CborForm> forms) {
         forms.forEach(form -> allowed.put(form.manifest(), form));
     }
 
@@ -151,7 +111,7 @@ final class CborSerializer extends SerializerWithStringManifest {
     @Override
     public byte[] toBinary(Object value) {
         try {
-            return allowed(manifest(value)).write(value);
+            return allowed(manifest(value)).write(value, WriteMode.BASE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -171,8 +131,8 @@ final class CborSerializer extends SerializerWithStringManifest {
         }
     }
 
-    private Form allowed(String manifest) throws NotSerializableException {
-        Form form = allowed.get(manifest);
+    private CborForm allowed(String manifest) throws NotSerializableException {
+        CborForm form = allowed.get(manifest);
         if (form == null) {
             throw new NotSerializableException(NAME + " takes only the commands, replies and states of groups that were"
                     + " started on this node; " + manifest + " is none of them.");

@@ -19,6 +19,7 @@ final class EntryFormat {
     private static final int OPEN_SESSION = 2;
     private static final int PROPOSED = 3;
     private static final int MEMBERS_SET = 4;
+    private static final int MEMBERS_SET_WITH_LEVEL = 5;
 
     private EntryFormat() {}
 
@@ -48,6 +49,16 @@ final class EntryFormat {
             entries.add(entry);
         }
         return entries;
+    }
+
+    /** Whether an entry carries a feature level. Such entries raise the version of their message or record. */
+    static boolean hasFeatureLevel(List<Entry> entries) {
+        for (Entry entry : entries) {
+            if (entry.payload() instanceof Payload.MembersSet set && ModelFormat.hasFeatureLevel(set.members())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean follows(Entry before, Entry entry) {
@@ -91,8 +102,8 @@ final class EntryFormat {
             out.uuid(open.life());
             out.text(open.node());
         } else if (payload instanceof Payload.MembersSet set) {
-            out.octet(MEMBERS_SET);
-            ModelFormat.writeAll(out, set.members());
+            out.octet(ModelFormat.hasFeatureLevel(set.members()) ? MEMBERS_SET_WITH_LEVEL : MEMBERS_SET);
+            ModelFormat.writeWithLevel(out, set.members());
         } else {
             throw new IllegalArgumentException("There is no binary form for the payload " + payload + ".");
         }
@@ -104,7 +115,8 @@ final class EntryFormat {
             case NO_OP -> new Payload.NoOp();
             case OPEN_SESSION -> new Payload.OpenSession(in.uuid(), in.text());
             case PROPOSED -> new Payload.Proposed(in.number(), in.number(), in.number(), ModelFormat.encoded(in));
-            case MEMBERS_SET -> new Payload.MembersSet(ModelFormat.allOfMembers(in));
+            case MEMBERS_SET, MEMBERS_SET_WITH_LEVEL ->
+                new Payload.MembersSet(ModelFormat.membersWithLevel(in, kind == MEMBERS_SET_WITH_LEVEL));
             default -> throw new MalformedException("The kind of payload " + kind + " is unknown.");
         };
     }

@@ -88,6 +88,9 @@ final class Explaining {
         if (snapshots != null && snapshots.coming() != null) {
             comes(snapshots.coming());
         }
+        if (snapshots != null && snapshots.failure() != null) {
+            snapshotFailed(snapshots.failure());
+        }
         gateway();
     }
 
@@ -126,6 +129,15 @@ final class Explaining {
         long waits = log.commit() - applied;
         if (!machine.hasState()) {
             own(Kind.NOT_APPLIED, NO_STATE);
+        } else if (machine.paused() && waits > 0 && election.health().fold() >= parts.timeoutNanos()) {
+            own(
+                    Kind.NOT_APPLIED,
+                    String.format(
+                            Locale.ROOT,
+                            "This node has paused applying at index %,d for %s to snapshot a state that holds mutable"
+                                    + " objects. Immutable collections avoid the pause.",
+                            applied,
+                            seconds(election.health().fold())));
         } else if (waits > 0 && election.health().fold() >= STILL_TIMEOUTS * parts.timeoutNanos()) {
             own(
                     Kind.NOT_APPLIED,
@@ -146,6 +158,18 @@ final class Explaining {
                             applied,
                             log.commit()));
         }
+    }
+
+    private void snapshotFailed(SnapshotsView.Failure failure) {
+        own(
+                Kind.SNAPSHOT_FAILED,
+                String.format(
+                        Locale.ROOT,
+                        "This node's snapshot at index %,d was not kept: %s. Nothing is lost, because"
+                                + " the log is kept, but the"
+                                + " group refuses commands once the log reaches murmuration.log-bytes-max.",
+                        failure.index(),
+                        failure.why()));
     }
 
     /** A snapshot is on its way here. */

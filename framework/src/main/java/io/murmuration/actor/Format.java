@@ -1,18 +1,34 @@
 package io.murmuration.actor;
 
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
 /**
  * The binary form of one type, written by hand. Whoever changes what {@code writer} writes raises {@code version}: the
  * golden files fail otherwise.
  *
  * @param manifest one or two characters that name the type on the wire or on disk; never used again for another type
  * @param oldest the first version that {@code reader} understands
- * @param version the version that is written, and the last one that is read
+ * @param version the last version that is read
  * @param type the class of the values
  * @param writer writes the fields
  * @param reader reads the fields
+ * @param versionOf the version in which a value is written
  * @param <T> the type of the values
  */
-record Format<T>(String manifest, int oldest, int version, Class<T> type, Writer<T> writer, Reader<T> reader) {
+record Format<T>(
+        String manifest,
+        int oldest,
+        int version,
+        Class<T> type,
+        Writer<T> writer,
+        Reader<T> reader,
+        ToIntFunction<T> versionOf) {
+
+    /** A form that is always written in its last version. */
+    Format(String manifest, int oldest, int version, Class<T> type, Writer<T> writer, Reader<T> reader) {
+        this(manifest, oldest, version, type, writer, reader, value -> version);
+    }
     /** A form of which no earlier version is read. */
     Format(String manifest, int version, Class<T> type, Writer<T> writer, Reader<T> reader) {
         this(manifest, version, version, type, writer, reader);
@@ -73,5 +89,22 @@ record Format<T>(String manifest, int oldest, int version, Class<T> type, Writer
      */
     void write(Out out, Object value) {
         writer.write(out, type.cast(value));
+    }
+
+    /** Adds a version that is written only for values that need it, so that older builds read all others. */
+    Format<T> withNextVersionIf(Predicate<T> needed) {
+        return new Format<>(
+                manifest,
+                oldest,
+                version + 1,
+                type,
+                writer,
+                reader,
+                value -> needed.test(value) ? version + 1 : versionOf.applyAsInt(value));
+    }
+
+    /** The version in which a value of this type is written. */
+    int versionFor(Object value) {
+        return versionOf.applyAsInt(type.cast(value));
     }
 }

@@ -63,7 +63,7 @@ final class FormatTable<B> {
      * @return the form
      */
     Format<? extends B> read(String manifest, In in) {
-        int version = in.octet();
+        int version = in.readVersion();
         Format<? extends B> format = byManifest.get(manifest);
         if (format == null) {
             throw new MalformedException(serializer + " does not know the manifest \"" + manifest + "\" (version "

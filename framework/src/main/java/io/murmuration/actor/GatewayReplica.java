@@ -22,11 +22,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.javadsl.Source;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The face of a {@link Gateway} on a node with a replica. Thread-safe.
@@ -34,6 +37,8 @@ import org.apache.pekko.stream.javadsl.Source;
  * @param <S> the type of the state
  */
 final class GatewayReplica<S> implements Replica<S> {
+    private static final Logger LOG = LoggerFactory.getLogger(GatewayReplica.class);
+
     private final String group;
     private final ActorRef<GatewayMessage> gateway;
     private final Answering answering;
@@ -41,6 +46,8 @@ final class GatewayReplica<S> implements Replica<S> {
     private final GroupSettings settings;
     private final Watching<S> watching;
     private final Executor elsewhere;
+    private final Codec codec;
+    private final AtomicBoolean warnedOfSharing = new AtomicBoolean();
 
     GatewayReplica(
             String group,
@@ -55,6 +62,7 @@ final class GatewayReplica<S> implements Replica<S> {
         this.asker = new Asker(group, access, machine.commands(), codec, settings, elsewhere);
         this.settings = settings;
         this.elsewhere = elsewhere;
+        this.codec = codec;
         this.watching = new Watching<>(group, gateway, settings.watchBytesMax());
         access.stopped().thenAccept(watching::stop);
     }
@@ -88,11 +96,28 @@ final class GatewayReplica<S> implements Replica<S> {
         return asker.call(
                 timeout,
                 call -> new GatewayMessage.Read(
-                        (state, index) -> answering.answer(state, index, query),
+                        (state, index) -> unshared(answering.answer(state, index, query)),
                         false,
                         call.askedAt(),
                         call.deadline(),
                         call.outcome()));
+    }
+
+    /** The reply belongs to the caller, as it does on any other node, so a mutable one is copied. */
+    private Object unshared(Object reply) {
+        try {
+            return codec.isImmutable(reply) ? reply : codec.copy(reply);
+        } catch (Codec.CodecException uncopyable) {
+            if (!warnedOfSharing.getAndSet(true)) {
+                LOG.warn(
+                        "[{}/{}] hands out a query reply that may be part of the state, so callers must"
+                                + " not modify it ({})",
+                        group,
+                        settings.node(),
+                        uncopyable.getMessage());
+            }
+            return reply;
+        }
     }
 
     @Override

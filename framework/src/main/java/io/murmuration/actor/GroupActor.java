@@ -221,7 +221,7 @@ final class GroupActor<S> {
             Recovered lean = recovered.withoutEntries();
             joined = new ReplicaContext(
                     group.name(), id, self, settings, lean, SharedMemory.of(context.getSystem()), routes);
-            SnapshotCoder coder = SnapshotCoder.of(id, codec, settings.snapshotBytesMax());
+            SnapshotCoder coder = SnapshotCoder.of(joined, codec);
             ActorRef<SnapshotsMessage> opened = SnapshotsActor.spawn(context, "snapshots-behind", joined, coder);
             context.watch(opened);
             living.add(opened);

@@ -7,12 +7,16 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import java.lang.reflect.Modifier;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TimeZone;
 import org.apache.pekko.serialization.Serializer;
 
 /**
@@ -20,13 +24,19 @@ import org.apache.pekko.serialization.Serializer;
  * found. They are the commands and queries of its machine, the replies that these declare, and the state.
  */
 final class GroupTypes {
+    /** Abstract types of the JDK whose encoded form determines their class. */
+    private static final Set<Class<?>> ABSTRACT_VALUES =
+            Set.of(ZoneId.class, Path.class, Charset.class, TimeZone.class);
+
     private final TypeFactory factory;
     private final Bindings bindings;
 
     /** Encoded by murmuration-cbor under the name of their class. */
     private final Map<JavaType, String> exact = new LinkedHashMap<>();
 
-    /** Generic types, encoded by murmuration-cbor as they are declared: a value alone does not tell its arguments. */
+    /**
+     * Generic and abstract types, encoded by murmuration-cbor as they are declared, which a value alone does not tell.
+     */
     private final Map<JavaType, String> declared = new LinkedHashMap<>();
 
     /** Encoded by the serializer to which the configuration binds them. */
@@ -135,7 +145,11 @@ final class GroupTypes {
                     "The state is a " + state.getName() + ", and a generic value does not tell what is in it."
                             + " Wrap it in a record, for example record Ledger(Map<String, Long> balances).");
         }
-        add(factory.constructType(state), "the state");
+        Class<?> declaredAs = ABSTRACT_VALUES.stream()
+                .filter(type -> type.isInstance(initial))
+                .findFirst()
+                .orElse(state);
+        add(factory.constructType(declaredAs), "the state");
         for (Class<?> family : SealedTypes.familiesOf(state)) {
             // A Long belongs to a sealed family of the JDK; a state is only ever declared by a family of the user's
             // own.
@@ -151,7 +165,7 @@ final class GroupTypes {
         boolean holder = type.isReferenceType() || (type.isContainerType() && type.containedTypeCount() > 0);
         if (!holder && isBound(raw, where)) {
             bound.putIfAbsent(type, where);
-        } else if (type.containedTypeCount() > 0) {
+        } else if (type.containedTypeCount() > 0 || ABSTRACT_VALUES.contains(raw)) {
             declared.putIfAbsent(type, where);
         } else if (SealedTypes.isFamily(raw)) {
             for (Class<?> member : SealedTypes.members(raw)) {

@@ -26,6 +26,7 @@ final class In {
     private int begun;
 
     private long behind;
+    private int version;
 
     In(ByteBuffer buffer) {
         this.buffer = buffer;
@@ -42,6 +43,17 @@ final class In {
         need(1);
         turn();
         return buffer.get() & 0xFF;
+    }
+
+    /** Reads the version that a message, record or snapshot begins with. */
+    int readVersion() {
+        version = octet();
+        return version;
+    }
+
+    /** What {@link #readVersion} returned. */
+    int version() {
+        return version;
     }
 
     boolean flag() {

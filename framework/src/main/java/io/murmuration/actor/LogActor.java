@@ -1,6 +1,7 @@
 package io.murmuration.actor;
 
 import io.murmuration.actor.StoreMessage.Owner;
+import io.murmuration.core.log.Capabilities;
 import io.murmuration.core.log.Effect;
 import io.murmuration.core.log.LogSettings;
 import io.murmuration.core.log.Moment;
@@ -58,8 +59,13 @@ final class LogActor {
                         context.settings().logBytesMax(),
                         context.settings().tailBytesMax(),
                         context.settings().replaceLost(),
-                        codec::knows,
-                        codec.types()),
+                        new DecodeCheck(context.group(), context.self().node(), codec),
+                        codec.types(),
+                        new Capabilities(
+                                context.settings().featureLevelMax(),
+                                codec.typeParts(),
+                                codec::featureLevel,
+                                codec::partsOf)),
                 context.recovered());
         if (machineWithoutState) {
             core.machineWithoutState();

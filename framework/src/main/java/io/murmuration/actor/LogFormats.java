@@ -34,13 +34,16 @@ final class LogFormats {
      */
     static List<Format<? extends Rpc>> log() {
         return List.of(
-                new Format<>("ae", 2, 3, AppendEntries.class, LogFormats::write, LogFormats::appendEntries),
+                new Format<>("ae", 2, 3, AppendEntries.class, LogFormats::write, LogFormats::appendEntries)
+                        .withNextVersionIf(message -> EntryFormat.hasFeatureLevel(message.entries())),
                 Format.first("am", Matched.class, LogFormats::write, LogFormats::matched),
                 Format.first("ax", Mismatched.class, LogFormats::write, LogFormats::mismatched),
                 Format.first("ao", Outdated.class, LogFormats::write, LogFormats::outdated),
                 Format.first("at", TypesKnown.class, LogFormats::write, LogFormats::typesKnown),
                 Format.first("so", SnapshotOffer.class, LogFormats::write, LogFormats::offer),
-                Format.first("ad", Distrusted.class, LogFormats::write, LogFormats::distrusted));
+                Format.first("ad", Distrusted.class, LogFormats::write, LogFormats::distrusted),
+                Format.first("lq", LogRpc.ConfirmLevel.class, LogFormats::write, LogFormats::confirmLevel),
+                Format.first("lc", LogRpc.LevelConfirmed.class, LogFormats::write, LogFormats::levelConfirmed));
     }
 
     /**
@@ -152,6 +155,25 @@ final class LogFormats {
 
     private static TypesKnown typesKnown(In in) {
         return new TypesKnown(in.number(), in.number(), Set.copyOf(in.list(In::text)));
+    }
+
+    private static void write(Out out, LogRpc.ConfirmLevel message) {
+        out.number(message.term());
+        out.number(message.sequence());
+    }
+
+    private static LogRpc.ConfirmLevel confirmLevel(In in) {
+        return new LogRpc.ConfirmLevel(in.number(), in.number());
+    }
+
+    private static void write(Out out, LogRpc.LevelConfirmed message) {
+        out.number(message.term());
+        out.number(message.sequence());
+        out.number(message.featureLevel());
+    }
+
+    private static LogRpc.LevelConfirmed levelConfirmed(In in) {
+        return new LogRpc.LevelConfirmed(in.number(), in.number(), Math.toIntExact(in.number()));
     }
 
     private static void write(Out out, SnapshotId id) {

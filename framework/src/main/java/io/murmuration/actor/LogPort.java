@@ -1,5 +1,6 @@
 package io.murmuration.actor;
 
+import io.murmuration.MembersView;
 import io.murmuration.actor.StoreMessage.Owner;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.log.Effect;
@@ -80,10 +81,11 @@ final class LogPort implements Port {
     @Override
     public void membersChanged(Effect.MembersChanged effect) {
         logger.info(
-                "{} members changed index={} members={}",
+                "{} members changed index={} members={} feature-level={}",
                 name(),
                 effect.index(),
-                effect.members().bare());
+                MembersView.of(effect.members()),
+                effect.members().featureLevel());
         tellMembers(effect.members());
         neighbours
                 .election()

@@ -91,6 +91,10 @@ final class MachineActor<S> extends AbstractBehavior<MachineMessage> implements 
                 .onMessage(
                         SnapshotsMessage.TakeEnded.class,
                         message -> perform(machine.snapshotEnded(message.index(), message.ok())))
+                .onMessage(
+                        SnapshotsMessage.NeedsPause.class,
+                        message -> perform(machine.snapshotNeedsPause(message.index())))
+                .onMessage(SnapshotsMessage.Resume.class, message -> perform(machine.snapshotEncoded(message.index())))
                 .onMessage(MachineMessage.Restore.class, message -> perform(machine.restore(message.image())))
                 .onSignal(PostStop.class, stopped -> {
                     kept.leave();
@@ -108,7 +112,7 @@ final class MachineActor<S> extends AbstractBehavior<MachineMessage> implements 
     private Behavior<MachineMessage> status(MachineMessage.AskStatus message) {
         message.replyTo()
                 .tell(new StatusPart.OfMachine(
-                        machine.applied().index(), machine.sessions().count(), machine.hasState()));
+                        machine.applied().index(), machine.sessions().count(), machine.hasState(), machine.isPaused()));
         return this;
     }
 
@@ -178,7 +182,7 @@ final class MachineActor<S> extends AbstractBehavior<MachineMessage> implements 
         getContext()
                 .getLog()
                 .warn(
-                        "[{}/{} machine] a reply is lost (no serializer takes it) command={} index={}",
+                        "[{}/{} machine] a reply is lost (it cannot be encoded unchanged) command={} index={}",
                         context.group(),
                         own,
                         command,
@@ -189,6 +193,11 @@ final class MachineActor<S> extends AbstractBehavior<MachineMessage> implements 
     @Override
     public void take(Image<?> image) {
         neighbours.snapshots().tell(new SnapshotsMessage.Take(image, image.last()));
+    }
+
+    @Override
+    public void takePaused(Image<?> image) {
+        neighbours.snapshots().tell(new SnapshotsMessage.Take(new SnapshotCoder.Paused(image), image.last()));
     }
 
     @Override

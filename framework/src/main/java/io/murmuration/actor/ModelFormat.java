@@ -4,6 +4,7 @@ import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.OrderId;
 import io.murmuration.core.model.Peer;
@@ -56,6 +57,31 @@ final class ModelFormat {
                 in.list(ModelFormat::peer),
                 in.list(ModelFormat::peer),
                 in.list(ModelFormat::orderId));
+    }
+
+    static boolean hasFeatureLevel(Members members) {
+        return members.featureLevel() != FeatureLevel.BASE;
+    }
+
+    /** Appends the feature level if there is one. The enclosing format tells the reader whether it follows. */
+    static void writeWithLevel(Out out, Members members) {
+        writeAll(out, members);
+        if (hasFeatureLevel(members)) {
+            out.number(members.featureLevel());
+        }
+    }
+
+    static Members membersWithLevel(In in, boolean levelFollows) {
+        Members members = allOfMembers(in);
+        if (!levelFollows) {
+            return members;
+        }
+        long level = in.number();
+        if (level <= FeatureLevel.BASE || level > FeatureLevel.LATEST) {
+            throw new MalformedException("The group has activated feature level " + level + ", but this build of"
+                    + " Murmuration supports levels up to " + FeatureLevel.LATEST + ". Upgrade this node.");
+        }
+        return members.withFeatureLevel((int) level);
     }
 
     private static void write(Out out, OrderId order) {

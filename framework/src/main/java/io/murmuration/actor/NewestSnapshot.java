@@ -44,6 +44,7 @@ final class NewestSnapshot {
     /** {@code passedOver} says why newer ones cannot be used, or is null if there is none. */
     private void upTo(long index, @Nullable String passedOver) {
         loads.newest(
+                0,
                 index,
                 found -> {
                     if (found != null) {

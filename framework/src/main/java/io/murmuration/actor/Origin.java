@@ -63,7 +63,9 @@ record Origin(
                 .withWatchBytes(context.settings().watchBytesMax());
         Blueprint<S> blueprint = new Blueprint<>(context.group(), context.self(), machine, codec, settings);
         return switch (point.state()) {
-            case INITIAL -> new Machine<>(blueprint, point.recovered().baseMembers());
+            case INITIAL ->
+                new Machine<>(
+                        blueprint, point.recovered().baseMembers(), InitialStates.unshared(machine.initial(), codec));
             case SNAPSHOT -> Machine.restored(blueprint, (Image<?>) Objects.requireNonNull(image));
             case LOST -> Machine.withoutState(blueprint);
         };

@@ -138,7 +138,8 @@ record Parts(
                 view.learners(),
                 log == null ? null : log.change(),
                 log == null ? Map.of() : log.matched(),
-                why());
+                why(),
+                members.featureLevel());
     }
 
     private @Nullable String why() {

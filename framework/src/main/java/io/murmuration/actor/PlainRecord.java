@@ -111,7 +111,8 @@ final class PlainRecord {
     /** No annotation and no module of the user has a say. */
     private static boolean isReadAsItIs(SettableBeanProperty property) {
         return property.getClass() == CreatorProperty.class
-                && ClassUtil.isJacksonStdImpl(property.getValueDeserializer())
+                && property.getValueDeserializer() instanceof ScalarReader scalar
+                && ClassUtil.isJacksonStdImpl(scalar.getDelegatee())
                 && !property.hasValueTypeDeserializer()
                 && !property.hasViews()
                 && !property.isIgnorable()

@@ -92,7 +92,7 @@ final class QueryDesk {
         long now = System.nanoTime();
         long patience = Math.min(Math.max(1, query.patienceMillis()), PATIENCE_MAX_MILLIS);
         reader.accept(new GatewayMessage.Read(
-                (state, index) -> new Indexed<>(index, answering.answer(state, index, decoded)),
+                (state, index) -> new Indexed<>(index, captured(answering.answer(state, index, decoded))),
                 false,
                 now,
                 now + TimeUnit.MILLISECONDS.toNanos(patience),
@@ -114,7 +114,7 @@ final class QueryDesk {
     private void answer(Caller caller, Indexed<?> read, Throwable failure) {
         Throwable cause = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
         if (cause == null) {
-            send(caller, read.index(), encode(read.value()));
+            send(caller, read.index(), read.value() instanceof Reply encoded ? encoded : encode(read.value()));
         } else if (cause instanceof NotAppliedException.QueryFailed failed) {
             send(caller, 0, new Reply.Declined(String.valueOf(failed.getMessage())));
         } else if (cause instanceof NotAppliedException) {
@@ -129,6 +129,11 @@ final class QueryDesk {
         } else {
             send(caller, 0, new Reply.Declined(node + " failed to read: " + Answering.words(cause)));
         }
+    }
+
+    /** A mutable reply is encoded at once, before the next fold can modify it. */
+    private Object captured(Object reply) {
+        return codec.isImmutable(reply) ? reply : encode(reply);
     }
 
     private Reply encode(Object value) {

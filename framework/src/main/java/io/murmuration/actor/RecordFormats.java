@@ -12,6 +12,9 @@ import java.util.List;
 
 /** The binary forms of what a replica makes durable. They stay readable for as long as a journal may hold them. */
 final class RecordFormats {
+    /** The first version of records with a {@link Base} in which its members have a feature level. */
+    private static final int BASE_WITH_LEVEL = 4;
+
     private RecordFormats() {}
 
     /**
@@ -33,19 +36,24 @@ final class RecordFormats {
                         (out, cast) -> ModelFormat.write(out, cast.ballot()),
                         in -> new BallotCast(ModelFormat.ballot(in))),
                 new Format<>(
-                        "e",
-                        2,
-                        3,
-                        EntriesAppended.class,
-                        (out, appended) -> EntryFormat.write(out, appended.entries()),
-                        in -> new EntriesAppended(EntryFormat.entries(in))),
+                                "e",
+                                2,
+                                3,
+                                EntriesAppended.class,
+                                (out, appended) -> EntryFormat.write(out, appended.entries()),
+                                in -> new EntriesAppended(EntryFormat.entries(in)))
+                        .withNextVersionIf(appended -> EntryFormat.hasFeatureLevel(appended.entries())),
                 new Format<>(
-                        "d",
-                        3,
-                        PrefixDropped.class,
-                        (out, dropped) -> write(out, dropped.base()),
-                        in -> new PrefixDropped(base(in))),
-                new Format<>("s", 3, SnapshotInstalled.class, RecordFormats::write, RecordFormats::installed));
+                                "d",
+                                3,
+                                PrefixDropped.class,
+                                (out, dropped) -> write(out, dropped.base()),
+                                in -> new PrefixDropped(base(in)))
+                        .withNextVersionIf(dropped ->
+                                ModelFormat.hasFeatureLevel(dropped.base().members())),
+                new Format<>("s", 3, SnapshotInstalled.class, RecordFormats::write, RecordFormats::installed)
+                        .withNextVersionIf(installed ->
+                                ModelFormat.hasFeatureLevel(installed.base().members())));
     }
 
     private static void write(Out out, Founded founded) {
@@ -70,7 +78,7 @@ final class RecordFormats {
         out.uuid(base.group());
         out.uuid(base.incarnation());
         ModelFormat.write(out, base.founded());
-        ModelFormat.writeAll(out, base.members());
+        ModelFormat.writeWithLevel(out, base.members());
         ModelFormat.write(out, base.ballot());
         ModelFormat.write(out, base.last());
     }
@@ -80,7 +88,7 @@ final class RecordFormats {
                 in.uuid(),
                 in.uuid(),
                 ModelFormat.members(in),
-                ModelFormat.allOfMembers(in),
+                ModelFormat.membersWithLevel(in, in.version() >= BASE_WITH_LEVEL),
                 ModelFormat.ballot(in),
                 ModelFormat.entryId(in));
     }

@@ -51,7 +51,7 @@ final class RecordSerializer extends SerializerWithStringManifest {
     }
 
     private static void write(Format<? extends StoreRecord> format, Object storeRecord, Out out) {
-        out.octet(format.version());
+        out.octet(format.versionFor(storeRecord));
         format.write(out, storeRecord);
     }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplyShape {
     /** What is compared, and how: raise it whenever OutcomeChain changes, or what murmuration-cbor writes. */
-    private static final int CHAIN_VERSION = 2;
+    private static final int CHAIN_VERSION = 3;
 
     /** A type that holds itself with ever other arguments would have no end. */
     private static final int TYPES_MAX = 10_000;

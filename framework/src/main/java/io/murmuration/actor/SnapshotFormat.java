@@ -8,9 +8,13 @@ import io.murmuration.core.model.Snapshot;
  * written raises the version: the golden file fails otherwise.
  */
 final class SnapshotFormat {
+    /** Written while the group has activated no feature level. */
     static final int VERSION = 3;
 
-    /** As the present one, but for the leader's clock, which counted as right. */
+    /** The members are followed by their feature level. */
+    static final int WITH_LEVEL = 4;
+
+    /** As version 3, but for the leader's clock, which counted as right. */
     private static final int WITHOUT_CLOCK = 2;
 
     private SnapshotFormat() {}
@@ -64,23 +68,24 @@ final class SnapshotFormat {
     }
 
     private static int version(In in) {
-        int version = in.octet();
-        if (version != VERSION && version != WITHOUT_CLOCK) {
-            throw new MalformedException("The snapshot has version " + version + ", and this is read here: " + VERSION
-                    + ". Another version of Murmuration wrote it; run the same version on all nodes.");
+        int version = in.readVersion();
+        if (version < WITHOUT_CLOCK || version > WITH_LEVEL) {
+            throw new MalformedException("The snapshot has version " + version + ", and this is read here: "
+                    + WITH_LEVEL + ". Another version of Murmuration wrote it; run the same version on all nodes.");
         }
         return version;
     }
 
     private static StoredForms.SnapshotHead behindVersion(In in) {
-        return new StoredForms.SnapshotHead(in.uuid(), ModelFormat.entryId(in), ModelFormat.allOfMembers(in));
+        return new StoredForms.SnapshotHead(
+                in.uuid(), ModelFormat.entryId(in), ModelFormat.membersWithLevel(in, in.version() >= WITH_LEVEL));
     }
 
     private static void write(Out out, Snapshot snapshot) {
-        out.octet(VERSION);
+        out.octet(ModelFormat.hasFeatureLevel(snapshot.members()) ? WITH_LEVEL : VERSION);
         out.uuid(snapshot.group());
         ModelFormat.write(out, snapshot.last());
-        ModelFormat.writeAll(out, snapshot.members());
+        ModelFormat.writeWithLevel(out, snapshot.members());
         out.signed(snapshot.timeMillis());
         out.signed(snapshot.elapsedMillis());
         out.signed(snapshot.clockMillis());

@@ -29,9 +29,9 @@ final class SnapshotLoads {
         this.call = call;
     }
 
-    /** The newest of all up to an index. */
-    void newest(long maxIndex, Consumer<@Nullable SelectedSnapshot> found, Consumer<Throwable> failed) {
-        waiting.add(new Load(0, maxIndex, found, failed));
+    /** The newest of a range. Some stores ignore its lower bound. */
+    void newest(long minIndex, long maxIndex, Consumer<@Nullable SelectedSnapshot> found, Consumer<Throwable> failed) {
+        waiting.add(new Load(minIndex, maxIndex, found, failed));
         next();
     }
 

@@ -20,6 +20,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.AbstractPersistentActorWithTimers;
+import org.apache.pekko.persistence.DeleteSnapshotFailure;
+import org.apache.pekko.persistence.DeleteSnapshotSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsFailure;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
 import org.apache.pekko.persistence.Recovery;
@@ -117,10 +119,15 @@ final class SnapshotsActor {
         private @Nullable Held newest;
         private @Nullable Snapshots core;
         private @Nullable Port effectPort;
+        private @Nullable Neighbours neighbours;
         /** Who is told when another node's snapshot has taken the place of those that are here. */
         private @Nullable ActorRef<GroupMessage> distrusting;
 
         private long savingAt;
+        /** Deletes the distrusted snapshots. It could not tell a new one from those, so a save waits for it. */
+        private @Nullable SnapshotPurge purge;
+
+        private Effect.@Nullable Save saveAfterPurge;
         private long armedAt = Long.MAX_VALUE;
 
         @Override
@@ -183,6 +190,12 @@ final class SnapshotsActor {
                             SaveSnapshotFailure.class,
                             saved -> guarded(() -> perform(running()
                                     .saveFailed(saved.metadata().sequenceNr(), String.valueOf(saved.cause()), now()))))
+                    .match(
+                            DeleteSnapshotSuccess.class,
+                            result -> guarded(() -> deleted(result.metadata().sequenceNr(), null)))
+                    .match(
+                            DeleteSnapshotFailure.class,
+                            result -> guarded(() -> deleted(result.metadata().sequenceNr(), result.cause())))
                     .match(DeleteSnapshotsSuccess.class, deleted -> {})
                     .match(DeleteSnapshotsFailure.class, this::deleteFailed)
                     .build();
@@ -234,6 +247,7 @@ final class SnapshotsActor {
             if (!known) {
                 throw new InvariantViolation("Snapshots must know what is stored before it begins: LoadNewest first.");
             }
+            neighbours = named;
             effectPort = new SnapshotsPort(context, named, this, name());
             if (core == null) {
                 core = new Snapshots(context.self(), settings, newest);
@@ -271,8 +285,34 @@ final class SnapshotsActor {
                 Held held = running().newest();
                 long kept = held == null ? index : Math.max(index, held.id().index());
                 deleteSnapshots(SnapshotSelectionCriteria.create(kept - 1, Long.MAX_VALUE));
-                deleteSnapshots(SnapshotSelectionCriteria.create(Long.MAX_VALUE, Long.MAX_VALUE, kept + 1, 0));
-                told.tell(new SnapshotsMessage.Replaced());
+                SnapshotPurge started =
+                        new SnapshotPurge(kept, loads, this::deleteSnapshot, failure -> purged(told, failure));
+                purge = started;
+                started.start();
+            }
+        }
+
+        private void purged(ActorRef<GroupMessage> told, @Nullable Throwable failure) {
+            if (failure != null) {
+                LOG.warn(
+                        "{} could not delete the snapshots from before reseed() ({}); call it again, or"
+                                + " the next start may load one of them",
+                        name(),
+                        String.valueOf(failure));
+            }
+            purge = null;
+            told.tell(new SnapshotsMessage.Replaced());
+            Effect.Save waiting = saveAfterPurge;
+            saveAfterPurge = null;
+            if (waiting != null) {
+                save(waiting);
+            }
+        }
+
+        private void deleted(long index, @Nullable Throwable failure) {
+            SnapshotPurge running = purge;
+            if (running != null) {
+                running.deleted(index, failure);
             }
         }
 
@@ -286,12 +326,23 @@ final class SnapshotsActor {
 
         @Override
         public void encode(Effect.Encode effect) {
+            ActorRef<MachineMessage> machine =
+                    Objects.requireNonNull(neighbours).machine();
+            long index = effect.last().index();
             elsewhere.run(
                     () -> {
+                        if (coder.needsPause(effect.image())) {
+                            return () -> machine.tell(new SnapshotsMessage.NeedsPause(index));
+                        }
                         Bytes made = coder.toBytes(effect.image());
-                        return () -> perform(running().encoded(effect.last(), made.bytes(), made.checksum()));
+                        return () -> {
+                            if (effect.image() instanceof SnapshotCoder.Paused) {
+                                machine.tell(new SnapshotsMessage.Resume(index));
+                            }
+                            perform(running().encoded(effect.last(), made.bytes(), made.checksum()));
+                        };
                     },
-                    why -> () -> perform(running().encodingFailed(effect.last(), why)));
+                    why -> () -> perform(running().encodingFailed(effect.last(), why.replaceFirst("\\.$", ""))));
         }
 
         @Override
@@ -307,6 +358,10 @@ final class SnapshotsActor {
 
         @Override
         public void save(Effect.Save effect) {
+            if (purge != null) {
+                saveAfterPurge = effect;
+                return;
+            }
             savingAt = effect.last().index();
             saveSnapshot(effect.bytes().arrays().toArray(byte[][]::new));
         }

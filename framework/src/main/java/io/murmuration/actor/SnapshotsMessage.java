@@ -51,7 +51,7 @@ sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Neighbours, Wi
     /**
      * The Machine has taken a snapshot. Answered with {@link TakeEnded}; until then it takes no other.
      *
-     * @param image what the Machine is at {@code last}, immutable
+     * @param image what the Machine is at {@code last}, wrapped in {@link SnapshotCoder.Paused} if folding is paused
      * @param last the last entry that is included
      */
     record Take(Object image, EntryId last) implements Local {}
@@ -133,6 +133,20 @@ sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Neighbours, Wi
 
     /** Take a snapshot now, or after the one that is being taken. */
     record TakeNow() implements ToMachine {}
+
+    /**
+     * The state is mutable: take the snapshot again, with folding paused.
+     *
+     * @param index the index of the snapshot that was given up
+     */
+    record NeedsPause(long index) implements ToMachine {}
+
+    /**
+     * The state has been encoded and verified, so folding may resume.
+     *
+     * @param index the snapshot's index
+     */
+    record Resume(long index) implements ToMachine {}
 
     /**
      * The snapshot has ended: the next may be taken.

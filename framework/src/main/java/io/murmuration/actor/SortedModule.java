@@ -134,7 +134,8 @@ final class SortedModule extends Module {
 
         private byte[] alone(Object element, JsonGenerator like, SerializerProvider provider) throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            try (JsonGenerator out = like.getCodec().getFactory().createGenerator(bytes)) {
+            try (JsonGenerator out =
+                    new EscapingGenerator(like.getCodec().getFactory().createGenerator(bytes))) {
                 out.setCodec(like.getCodec());
                 single.serialize(element, out, provider);
             }

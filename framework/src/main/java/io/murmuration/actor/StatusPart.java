@@ -26,8 +26,9 @@ sealed interface StatusPart {
      * @param applied the last applied index
      * @param sessions how many sessions are open
      * @param hasState false while it waits for the state of another member
+     * @param paused whether folding waits for a snapshot of a mutable state
      */
-    record OfMachine(long applied, int sessions, boolean hasState) implements StatusPart {}
+    record OfMachine(long applied, int sessions, boolean hasState, boolean paused) implements StatusPart {}
 
     /**
      * What Snapshots knows.

@@ -29,7 +29,7 @@ public final class StoredForms {
     private final Serialization serialization;
     private final CborSerializer cbor;
     private final ClassLoader loader;
-    private final Map<String, CborSerializer.Form> forms = new ConcurrentHashMap<>();
+    private final Map<String, CborForm> forms = new ConcurrentHashMap<>();
 
     /**
      * What a stored snapshot begins with.
@@ -120,7 +120,7 @@ public final class StoredForms {
     public Object command(Encoded command) {
         try {
             return isCbor(command)
-                    ? formOf(command.manifest()).read(command.bytes())
+                    ? formOf(UserCodec.typeOf(command.manifest())).read(command.bytes())
                     : serialization
                             .deserialize(command.bytes(), command.serializer(), command.manifest())
                             .get();
@@ -136,8 +136,8 @@ public final class StoredForms {
         }
     }
 
-    private CborSerializer.Form formOf(String manifest) throws ClassNotFoundException {
-        CborSerializer.Form form = forms.get(manifest);
+    private CborForm formOf(String manifest) throws ClassNotFoundException {
+        CborForm form = forms.get(manifest);
         if (form == null) {
             form = cbor.form(cbor.mapper().getTypeFactory().constructType(classOf(manifest)));
             forms.put(manifest, form);

@@ -2,7 +2,6 @@ package io.murmuration.actor;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
-import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Codec.CodecException;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
@@ -10,22 +9,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells before a group starts whether its types can be encoded: goes through all that they may hold, then sends a
- * sample of every type and the initial state on a round trip. A type of which no sample can be made has only been asked
- * of the mapper.
+ * Tells before a group starts whether its types can be encoded: after a {@link TypeWalk}, it sends a sample of every
+ * type and the initial state on a round trip. A type of which no sample can be made has only been asked of the mapper.
+ * This check is deliberately weaker than {@link RoundTrip}, which refuses single values and not the whole program.
  */
 final class TypeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(TypeCheck.class);
 
     private final String group;
     private final GroupTypes types;
-    private final Codec codec;
+    private final UnaryOperator<Object> throughCodec;
     private final CborSerializer cbor;
 
-    TypeCheck(String group, GroupTypes types, Codec codec, CborSerializer cbor) {
+    TypeCheck(String group, GroupTypes types, UnaryOperator<Object> throughCodec, CborSerializer cbor) {
         this.group = group;
         this.types = types;
-        this.codec = codec;
+        this.throughCodec = throughCodec;
         this.cbor = cbor;
     }
 
@@ -34,13 +33,10 @@ final class TypeCheck {
      *
      * @throws IllegalArgumentException for the first type that cannot be encoded and decoded
      */
-    void run() {
-        TypeWalk walk = new TypeWalk(cbor.mapper());
-        types.exact().forEach((type, where) -> walk.visit(where, type));
-        types.declared().forEach((type, where) -> walk.visit(where, type));
-        types.exact().forEach((type, where) -> trySample(where, type, this::throughCodec));
-        types.declared().forEach((type, where) -> trySample(where, type, this::throughCodec));
-        types.bound().forEach((type, where) -> trySample(where, type, this::throughCodec));
+    void run(TypeWalk walk) {
+        types.exact().forEach((type, where) -> trySample(where, type, throughCodec));
+        types.declared().forEach((type, where) -> trySample(where, type, throughCodec));
+        types.bound().forEach((type, where) -> trySample(where, type, throughCodec));
         walk.families().forEach(this::tryFamily);
     }
 
@@ -51,11 +47,11 @@ final class TypeCheck {
      * @throws IllegalArgumentException if it cannot be encoded and decoded
      */
     void initial(Object initial) {
-        roundTrip("the initial state", initial, this::throughCodec);
+        roundTrip("the initial state", initial, throughCodec);
     }
 
     private void tryFamily(JavaType family) {
-        CborSerializer.Form form = cbor.form(family);
+        CborForm form = cbor.form(family);
         TypeFactory factory = cbor.mapper().getTypeFactory();
         for (Class<?> member : SealedTypes.members(family.getRawClass())) {
             if (!member.equals(family.getRawClass())) {
@@ -93,13 +89,9 @@ final class TypeCheck {
         }
     }
 
-    private Object throughCodec(Object value) {
-        return codec.decode(codec.encode(value));
-    }
-
-    private static Object through(CborSerializer.Form form, Object value) {
+    private static Object through(CborForm form, Object value) {
         try {
-            return form.read(form.write(value));
+            return form.read(form.write(value, WriteMode.TAGGED));
         } catch (IOException e) {
             throw new CodecException("Jackson says: " + e.getMessage(), e);
         }

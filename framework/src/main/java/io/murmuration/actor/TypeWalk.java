@@ -25,13 +25,33 @@ final class TypeWalk {
     private final DeserializationContext context;
     private final Set<JavaType> visited = new LinkedHashSet<>();
     private final Set<JavaType> families = new LinkedHashSet<>();
+    private final Set<Class<?>> textKeys = new LinkedHashSet<>();
 
-    TypeWalk(ObjectMapper mapper) {
+    private TypeWalk(ObjectMapper mapper) {
         this.mapper = mapper;
         this.factory = mapper.getTypeFactory();
         this.context = mapper.getDeserializationContext() instanceof DefaultDeserializationContext blueprint
                 ? blueprint.createDummyInstance(mapper.getDeserializationConfig())
                 : mapper.getDeserializationContext();
+    }
+
+    /**
+     * Visits all types of a group that {@code murmuration-cbor} encodes.
+     *
+     * @throws IllegalArgumentException for the first that cannot be encoded and decoded
+     */
+    static TypeWalk over(GroupTypes types, CborSerializer cbor) {
+        TypeWalk walk = new TypeWalk(cbor.mapper());
+        types.exact().forEach((type, where) -> walk.visit(where, type));
+        types.declared().forEach((type, where) -> walk.visit(where, type));
+        return walk;
+    }
+
+    /** The classes of all types that were found. */
+    Set<Class<?>> classes() {
+        Set<Class<?>> classes = new LinkedHashSet<>(textKeys);
+        visited.forEach(type -> classes.add(type.getRawClass()));
+        return classes;
     }
 
     /** The sealed types that were found, with their arguments. */
@@ -101,6 +121,11 @@ final class TypeWalk {
     private void visitContent(String where, JavaType type) {
         if (type.getKeyType() != null && type.getKeyType().isJavaLangObject()) {
             throw unusable(where, "is a map whose keys have no definite type; declare one.");
+        }
+        if (type.getKeyType() != null && !TaggedEncodingModule.hasTextForm(mapper, type.getKeyType())) {
+            visit(where + " (key)", type.getKeyType());
+        } else if (type.getKeyType() != null) {
+            textKeys.add(type.getKeyType().getRawClass());
         }
         if (type.getContentType() != null) {
             visit(where + " (" + (type.isMapLikeType() ? "value" : "element") + ")", type.getContentType());

@@ -2,11 +2,15 @@ package io.murmuration.actor;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.murmuration.Group;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.Encodings;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Verification;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,64 +18,54 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serializer;
-import org.apache.pekko.serialization.Serializers;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Encodes the commands, queries, replies and states of one group. A class that Pekko's configuration binds to a
  * serializer is encoded by that one, all others by {@code murmuration-cbor}; Java serialization is never used. It takes
- * the types of its group only, in both directions: bytes cannot name a class to be loaded. Thread-safe.
+ * the types of its group only, in both directions: bytes cannot name a class to be loaded. Each value that it encodes
+ * is decoded and compared, and refused if it would change. Thread-safe.
  *
  * @since 0.1.0
  */
 public final class UserCodec implements Codec {
+    /**
+     * Ends the manifest of a command in the tagged encoding. A leader of an older build refuses it as an unknown type.
+     */
+    private static final String TAGGED = ";tagged";
+
+    private static final String ACTIVATE =
+            "upgrade all members and let them activate feature level 1, which preserves more values";
+
+    private static final Logger LOG = LoggerFactory.getLogger(UserCodec.class);
+
     private final Serialization serialization;
     private final Bindings bindings;
-    private final Map<Class<?>, CborSerializer.Form> byClass = new HashMap<>();
-    private final Map<JavaType, CborSerializer.Form> byDeclaration = new HashMap<>();
-    private final Map<String, CborSerializer.Form> byManifest = new HashMap<>();
+    private final CborSerializer cbor;
+    private final Map<Class<?>, CborForm> byClass = new HashMap<>();
+    private final Map<JavaType, CborForm> byDeclaration = new HashMap<>();
+    private final Map<String, CborForm> byManifest = new HashMap<>();
     private final List<Class<?>> bound = new ArrayList<>();
     private final Set<Integer> serializers = new HashSet<>();
-    private final Map<Class<?>, Encoder> encoders = new ConcurrentHashMap<>();
-
-    /** How values of one class are encoded; found once. */
-    @FunctionalInterface
-    private interface Encoder {
-        Encoded encode(Object value) throws Exception;
-
-        /** A serializer of Pekko makes one array, whatever the size. */
-        default EncodedState encodeState(Object state, long bytesMax) throws Exception {
-            Encoded whole = encode(state);
-            if (whole.bytes().length > bytesMax) {
-                throw new Blocks.TooLargeException(bytesMax);
-            }
-            return new EncodedState(whole.serializer(), whole.manifest(), Blocks.of(whole.bytes()));
-        }
-    }
-
-    private record CborEncoder(CborSerializer.Form form) implements Encoder {
-        @Override
-        public Encoded encode(Object value) throws IOException {
-            return new Encoded(CborSerializer.IDENTIFIER, form.manifest(), form.write(value));
-        }
-
-        @Override
-        public EncodedState encodeState(Object state, long bytesMax) throws IOException {
-            BlocksOutput blocks = new BlocksOutput(bytesMax);
-            form.write(state, blocks);
-            return new EncodedState(CborSerializer.IDENTIFIER, form.manifest(), blocks.written());
-        }
-    }
-
+    private final Map<Class<?>, ValueEncoder> encoders = new ConcurrentHashMap<>();
     private final long replyShape;
+    private final Set<String> typeParts;
+    private final StateTypes stateTypes;
+    /** For texts that Pekko's serializer of strings would alter; null if the group has no such reply or state. */
+    private final @Nullable CborForm escapedText;
 
-    private UserCodec(Bindings bindings, CborSerializer cbor, GroupTypes types) {
+    private UserCodec(Bindings bindings, CborSerializer cbor, GroupTypes types, TypeWalk walked) {
         this.bindings = bindings;
         this.serialization = bindings.serialization();
+        this.cbor = cbor;
         types.exact().keySet().forEach(type -> byClass.put(type.getRawClass(), cbor.form(type)));
         types.declared().keySet().forEach(type -> byDeclaration.put(type, cbor.form(type)));
         byClass.values().forEach(form -> byManifest.put(form.manifest(), form));
@@ -84,6 +78,9 @@ public final class UserCodec implements Codec {
             }
         }
         replyShape = new ReplyShape(cbor.mapper(), types).hash();
+        typeParts = TypeParts.declaredBy(walked.classes());
+        stateTypes = new StateTypes(cbor.mapper().getTypeFactory(), walked.classes());
+        escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
     }
 
     /**
@@ -99,10 +96,12 @@ public final class UserCodec implements Codec {
     public static Codec forGroup(ActorSystem<?> system, Group<?> group) {
         return checked(system, "The group \"" + group.name() + "\" cannot be started: ", (factory, bindings, cbor) -> {
             GroupTypes types = GroupTypes.of(group.machine(), factory, bindings);
-            UserCodec codec = new UserCodec(bindings, cbor, types);
-            TypeCheck check = new TypeCheck(group.name(), types, codec, cbor);
-            check.run();
+            TypeWalk walked = TypeWalk.over(types, cbor);
+            UserCodec codec = new UserCodec(bindings, cbor, types, walked);
+            TypeCheck check = new TypeCheck(group.name(), types, codec::copyUnchecked, cbor);
+            check.run(walked);
             check.initial(group.machine().initial());
+            codec.warnOfFailingSnapshots(group);
             return codec;
         });
     }
@@ -121,8 +120,9 @@ public final class UserCodec implements Codec {
             ActorSystem<?> system, String group, Collection<Class<?>> commands, Collection<Class<?>> queries) {
         return checked(system, "No client of the group \"" + group + "\" can be made: ", (factory, bindings, cbor) -> {
             GroupTypes types = GroupTypes.ofClient(commands, queries, factory, bindings);
-            UserCodec codec = new UserCodec(bindings, cbor, types);
-            new TypeCheck(group, types, codec, cbor).run();
+            TypeWalk walked = TypeWalk.over(types, cbor);
+            UserCodec codec = new UserCodec(bindings, cbor, types, walked);
+            new TypeCheck(group, types, codec::copyUnchecked, cbor).run(walked);
             return codec;
         });
     }
@@ -145,31 +145,88 @@ public final class UserCodec implements Codec {
         }
     }
 
-    @Override
-    public Encoded encode(Object value) {
+    /** A program whose initial state differs only in what {@code equals} ignores still starts. */
+    private void warnOfFailingSnapshots(Group<?> group) {
         try {
-            return encoder(value).encode(value);
+            encodeState(group.machine().initial(), Long.MAX_VALUE);
         } catch (CodecException e) {
-            throw e;
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
-            throw unencodable(value, e);
+            LOG.warn("[{}] snapshots will fail, as one of the initial state does ({})", group.name(), e.getMessage());
         }
     }
 
-    /** A record of numbers, truth values, texts and bytes holds nothing that is written and cannot be read. */
+    /** The type's name in a manifest of {@code murmuration-cbor}. */
+    static String typeOf(String manifest) {
+        return manifest.endsWith(TAGGED) ? manifest.substring(0, manifest.length() - TAGGED.length()) : manifest;
+    }
+
     @Override
-    public void requireDecodable(Encoded command) {
-        CborSerializer.Form form =
-                command.serializer() == CborSerializer.IDENTIFIER ? byManifest.get(command.manifest()) : null;
-        if (form == null || form.plain() == null || form.plainWriter() == null) {
-            decode(command);
+    public Encoded encode(Object value) {
+        return checked(value, true).encoded();
+    }
+
+    @Override
+    public Object copy(Object value) {
+        return checked(value, true).copy();
+    }
+
+    @Override
+    public Encodings encodeForLog(Object value) {
+        Encoded base = null;
+        String whyNoBase = "";
+        try {
+            ValueEncoder.Checked checked = checked(value, false);
+            if (checked.difference() == null || checked.encoded().serializer() != CborSerializer.IDENTIFIER) {
+                return Encodings.of(checked.encoded());
+            }
+            base = checked.encoded();
+        } catch (CodecException e) {
+            whyNoBase = String.valueOf(e.getMessage());
         }
+        Encoded tagged = encode(value);
+        if (tagged.equals(base)) {
+            return Encodings.of(tagged);
+        }
+        return new Encodings(
+                new Encoded(tagged.serializer(), tagged.manifest() + TAGGED, tagged.bytes()), base, whyNoBase);
+    }
+
+    @Override
+    public @Nullable Encoded atBaseLevel(Encoded reply) {
+        if (reply.serializer() != CborSerializer.IDENTIFIER || !CborTags.mayOccurIn(reply.bytes())) {
+            return reply;
+        }
+        try {
+            return checked(decode(reply), false).encoded();
+        } catch (CodecException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public int featureLevel(Encoded command) {
+        boolean tagged = command.serializer() == CborSerializer.IDENTIFIER
+                && command.manifest().endsWith(TAGGED);
+        return tagged ? FeatureLevel.TAGGED_ENCODING : FeatureLevel.BASE;
+    }
+
+    private ValueEncoder.Checked checked(Object value, boolean tagged) {
+        ValueEncoder.Checked checked = encoder(value, tagged).encode(value, tagged);
+        Difference difference = checked.difference();
+        if (difference != null && Difference.isFinal(difference)) {
+            throw new CodecException(
+                    "Encoding would change it: " + difference.toString(value) + ".", null, difference.fields(value));
+        }
+        return checked;
+    }
+
+    private Object copyUnchecked(Object value) {
+        return encoder(value, true).encode(value, true).copy();
     }
 
     @Override
     public boolean knows(Encoded command) {
         return command.serializer() == CborSerializer.IDENTIFIER
-                ? byManifest.containsKey(command.manifest())
+                ? byManifest.containsKey(typeOf(command.manifest()))
                 : serializers.contains(command.serializer());
     }
 
@@ -179,14 +236,74 @@ public final class UserCodec implements Codec {
     }
 
     @Override
-    public EncodedState encodeState(Object state, long bytesMax) {
-        try {
-            return encoder(state).encodeState(state, bytesMax);
-        } catch (CodecException e) {
-            throw e;
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
-            throw unencodable(state, e);
+    public Set<String> typeParts() {
+        return typeParts;
+    }
+
+    @Override
+    public Set<String> partsOf(Encoded command) {
+        Set<String> parts = new HashSet<>(Set.of(typeOf(command.manifest())));
+        if (command.serializer() == CborSerializer.IDENTIFIER) {
+            TypeParts.collect(decode(command), parts);
         }
+        return parts;
+    }
+
+    @Override
+    public boolean isImmutable(Object value) {
+        return Mutability.isImmutable(value);
+    }
+
+    @Override
+    public EncodedState encodeState(Object state, long bytesMax) {
+        Verification<EncodedState> result = encodeAndVerifyState(state, bytesMax, FeatureLevel.LATEST);
+        if (result.failure() != null) {
+            throw new CodecException("The state cannot be stored: " + result.failure() + ".", null);
+        }
+        return result.encoded();
+    }
+
+    @Override
+    public Verification<EncodedState> encodeAndVerifyState(Object state, long bytesMax, int featureLevel) {
+        boolean tagged = featureLevel >= FeatureLevel.TAGGED_ENCODING;
+        ValueEncoder declared = encoder(state, tagged);
+        Verification<EncodedState> result;
+        try {
+            result = verified(declared, state, bytesMax, tagged);
+        } catch (CodecException e) {
+            if (!tagged && !(ClassUtil.getRootCause(e) instanceof Blocks.TooLargeException)) {
+                throw new CodecException(e.getMessage() + "; " + ACTIVATE, e);
+            }
+            return inferred(declared, state, bytesMax).orElseThrow(() -> e);
+        }
+        return result.failure() == null || !tagged
+                ? result
+                : inferred(declared, state, bytesMax).orElse(result);
+    }
+
+    /** A generic state is first tried as the reply type of the same class, whose type arguments may be others. */
+    private Optional<Verification<EncodedState>> inferred(ValueEncoder declared, Object state, long bytesMax) {
+        if (!(declared instanceof CborEncoder tried) || !byDeclaration.containsValue(tried.form())) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(stateTypes.infer(state))
+                .filter(type -> !type.toCanonical().equals(tried.form().manifest()))
+                .map(type -> verified(new CborEncoder(cbor.form(type), cbor.roundTrip()), state, bytesMax, true));
+    }
+
+    private static Verification<EncodedState> verified(
+            ValueEncoder encoder, Object state, long bytesMax, boolean tagged) {
+        ValueEncoder.CheckedState checked = encoder.encodeState(state, bytesMax, tagged);
+        Difference difference = checked.difference();
+        String failure = null;
+        if (checked.heapTooSmall()) {
+            failure = "the heap of " + (Runtime.getRuntime().maxMemory() >> 20)
+                    + " MiB is too small to decode and verify it; raise -Xmx";
+        } else if (difference != null && difference.severity() != Difference.Severity.CLASS_ONLY) {
+            failure = "decoding changes the state, as " + difference.toString(state) + "; "
+                    + (tagged ? "deploy a version whose state survives encoding" : ACTIVATE);
+        }
+        return new Verification<>(checked.encoded(), failure);
     }
 
     @Override
@@ -206,7 +323,7 @@ public final class UserCodec implements Codec {
     public Object decodeState(EncodedState encoded) {
         try {
             return encoded.serializer() == CborSerializer.IDENTIFIER
-                    ? formOf(encoded.manifest()).read(new BlocksInput(encoded.bytes()))
+                    ? stateFormOf(encoded.manifest()).read(() -> new BlocksInput(encoded.bytes()), null)
                     : Codec.super.decodeState(encoded);
         } catch (CodecException e) {
             throw e;
@@ -218,8 +335,7 @@ public final class UserCodec implements Codec {
     /** Only murmuration-cbor is asked: what a serializer of the user's own writes is taken as it is. */
     @Override
     public byte[] canonical(Object value, Encoded encoded) {
-        CborSerializer.Form form =
-                encoded.serializer() == CborSerializer.IDENTIFIER ? byManifest.get(encoded.manifest()) : null;
+        CborForm form = encoded.serializer() == CborSerializer.IDENTIFIER ? byManifest.get(encoded.manifest()) : null;
         if (form == null) {
             return encoded.bytes();
         }
@@ -237,12 +353,24 @@ public final class UserCodec implements Codec {
         return replyShape;
     }
 
-    private Encoder encoder(Object value) {
+    private ValueEncoder encoder(Object value, boolean tagged) {
+        if (tagged && escapedText != null && value instanceof String text && EscapingGenerator.needsEscaping(text)) {
+            return new CborEncoder(escapedText, cbor.roundTrip());
+        }
         return encoders.computeIfAbsent(SealedTypes.classOf(value), this::encoderOf);
     }
 
-    private CborSerializer.Form formOf(String manifest) {
-        CborSerializer.Form form = byManifest.get(manifest);
+    private CborForm stateFormOf(String manifest) {
+        JavaType inferred =
+                byManifest.containsKey(manifest) || !manifest.endsWith(">") ? null : stateTypes.parse(manifest);
+        return inferred == null ? formOf(manifest) : cbor.form(inferred);
+    }
+
+    private CborForm formOf(String manifest) {
+        CborForm form = byManifest.get(typeOf(manifest));
+        if (form == null && escapedText != null && manifest.equals(escapedText.manifest())) {
+            return escapedText;
+        }
         if (form == null) {
             throw new CodecException(
                     "The type " + manifest
@@ -262,9 +390,7 @@ public final class UserCodec implements Codec {
                             + " pekko.actor.serialization-bindings.",
                     null);
         }
-        Object value = serialization
-                .deserialize(encoded.bytes(), encoded.serializer(), encoded.manifest())
-                .get();
+        Object value = BoundEncoder.decode(serialization, encoded);
         // No stream: each reply comes by here.
         for (Class<?> type : bound) {
             if (type.isInstance(value)) {
@@ -274,21 +400,18 @@ public final class UserCodec implements Codec {
         throw unknown(SealedTypes.classOf(value));
     }
 
-    private Encoder encoderOf(Class<?> type) {
-        CborSerializer.Form exact = byClass.get(type);
+    private ValueEncoder encoderOf(Class<?> type) {
+        CborForm exact = byClass.get(type);
         if (exact != null) {
-            return new CborEncoder(exact);
+            return new CborEncoder(exact, cbor.roundTrip());
         }
         if (bound.stream().anyMatch(each -> each.isAssignableFrom(type))) {
             Serializer serializer = bindings.of(type);
             if (serializer != null && serializers.contains(serializer.identifier())) {
-                return value -> new Encoded(
-                        serializer.identifier(),
-                        Serializers.manifestFor(serializer, value),
-                        serializer.toBinary(value));
+                return new BoundEncoder(serialization, serializer, cbor.roundTrip());
             }
         }
-        List<CborSerializer.Form> declared = byDeclaration.entrySet().stream()
+        List<CborForm> declared = byDeclaration.entrySet().stream()
                 .filter(each -> each.getKey().getRawClass().isAssignableFrom(type))
                 .map(Map.Entry::getValue)
                 .toList();
@@ -302,12 +425,7 @@ public final class UserCodec implements Codec {
         if (declared.isEmpty()) {
             throw unknown(type);
         }
-        return new CborEncoder(declared.get(0));
-    }
-
-    private static CodecException unencodable(Object value, Throwable cause) {
-        return new CodecException(
-                "A " + value.getClass().getName() + " cannot be encoded: " + cause.getMessage(), cause);
+        return new CborEncoder(declared.get(0), cbor.roundTrip());
     }
 
     private static CodecException undecodable(int serializer, String manifest, Throwable cause) {

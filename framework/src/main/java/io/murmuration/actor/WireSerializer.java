@@ -79,7 +79,7 @@ final class WireSerializer extends SerializerWithStringManifest implements ByteB
     /** Everything but the manifest. */
     static void write(Wire wire, Out out) {
         Format<? extends Rpc> format = FORMATS.of(wire.body());
-        out.octet(format.version());
+        out.octet(format.versionFor(wire.body()));
         out.optional(wire.group(), Out::uuid);
         ModelFormat.write(out, wire.from());
         format.write(out, wire.body());

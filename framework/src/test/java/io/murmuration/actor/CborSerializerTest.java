@@ -46,7 +46,7 @@ class CborSerializerTest {
     @Test
     void takesATypeOnlyOnceItsGroupIsStarted() throws Exception {
         CborSerializer cbor = CborSerializer.of(serialization);
-        byte[] bytes = cbor.form(cbor.mapper().constructType(Add.class)).write(new Add(7));
+        byte[] bytes = cbor.form(cbor.mapper().constructType(Add.class)).write(new Add(7), WriteMode.BASE);
 
         assertThatThrownBy(() -> cbor.fromBinary(bytes, Add.class.getName()))
                 .isInstanceOf(NotSerializableException.class)

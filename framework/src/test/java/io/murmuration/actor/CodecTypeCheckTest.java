@@ -87,11 +87,12 @@ class CodecTypeCheckTest {
 
     record RecordKey(Map<Id, Long> byId) implements Command<Long> {}
 
+    record OpenKey(Map<Supplier<String>, Long> bySupplier) implements Command<Long> {}
+
     @Test
-    void aMapWhoseKeysAreRecordsIsRefused() {
-        assertRefused(0L, RecordKey.class)
-                .hasMessageContaining("RecordKey.byId")
-                .hasMessageContaining("Id");
+    void theKeysOfAMapAreCheckedLikeItsValues() {
+        assertThatCode(() -> check(0L, RecordKey.class)).doesNotThrowAnyException();
+        assertRefused(0L, OpenKey.class).hasMessageContaining("OpenKey.bySupplier (key)");
     }
 
     record Ref(ActorRef<String> replyTo) implements Command<Long> {}

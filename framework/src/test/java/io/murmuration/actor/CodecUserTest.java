@@ -1,7 +1,6 @@
 package io.murmuration.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
@@ -19,6 +18,7 @@ import io.murmuration.actor.CodecTypes.Square;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Encodings;
 import io.murmuration.machine.Command;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -116,20 +116,18 @@ class CodecUserTest {
         assertThat(text).contains("maybe").doesNotContain("summary", "empty", "not a component");
     }
 
-    /** Jackson writes what a BitSet says of itself, and can make none of it. */
     record Days(BitSet open) implements Command<Long> {}
 
     @Test
-    void findsWhatIsWrittenAndCannotBeRead() {
+    void aBitSetNeedsTheTaggedEncoding() {
         Codec codec = codec(0L, Days.class);
-        Codec sound = codec(0L, Add.class);
+        Days days = new Days(BitSet.valueOf(new long[] {5}));
 
-        Encoded days = codec.encode(new Days(BitSet.valueOf(new long[] {5})));
+        Encodings encodings = codec.encodeForLog(days);
 
-        assertThatThrownBy(() -> codec.requireDecodable(days))
-                .isInstanceOf(CodecException.class)
-                .hasMessageContaining("java.util.BitSet");
-        assertThatCode(() -> sound.requireDecodable(sound.encode(new Add(5)))).doesNotThrowAnyException();
+        assertThat(codec.decode(encodings.exact())).isEqualTo(days);
+        assertThat(encodings.base()).isNull();
+        assertThat(encodings.whyNoBase()).contains("can be encoded, but not decoded", "java.util.BitSet");
     }
 
     @Test

@@ -245,8 +245,7 @@ class GatewayTest {
     void refusesACommandThatNoNodeCouldDecode() {
         assertThat(failure(fixture.replica.ask(new Put("two\nlines"))))
                 .isInstanceOf(NotAppliedException.Unsupported.class)
-                .hasMessage("Command GatewayFixture.Put can be encoded, but not decoded, so that no node could fold it:"
-                        + " \"Put[text=two\nlines]\" is no number.");
+                .hasMessage("Command GatewayFixture.Put cannot be logged: \"Put[text=two\nlines]\" is no number.");
     }
 
     @Test
@@ -360,7 +359,7 @@ class GatewayTest {
         fixture.machine
                 .expectMessageClass(MachineMessage.AskStatus.class)
                 .replyTo()
-                .tell(new StatusPart.OfMachine(27, 3, true));
+                .tell(new StatusPart.OfMachine(27, 3, true, false));
         fixture.snapshots
                 .expectMessageClass(SnapshotsMessage.AskStatus.class)
                 .replyTo()

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.StoreMessage.Owner;
 import io.murmuration.core.apply.TestCodec;
+import io.murmuration.core.apply.Till;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
@@ -141,7 +143,7 @@ class LogActorTest {
     }
 
     private static Encoded command() {
-        return new Encoded(1, "", new byte[8]);
+        return Till.encoded(new Till.Pay("rent"));
     }
 
     private void lead(long term) {
@@ -202,6 +204,8 @@ class LogActorTest {
         StoreMessage.Write write = store.expectMessageClass(StoreMessage.Write.class);
         log.tell(new StoreMessage.Written(Owner.LOG, write.sequence()));
 
+        assertThat(otherLog.receiveMessage())
+                .isEqualTo(from(SELF, new LogRpc.TypesKnown(3, 0, Set.of("feature-level=1"))));
         assertThat(otherLog.receiveMessage()).isEqualTo(from(SELF, new LogRpc.Matched(3, 8, 1)));
         log.tell(new LogMessage.Pulse());
         election.expectMessage(new ElectionMessage.LogPulse(new EntryId(1, 3), 0, 1, write.sequence()));

@@ -260,7 +260,7 @@ class MachineActorTest {
 
         machine.tell(new MachineMessage.AskStatus(asker.ref()));
 
-        asker.expectMessage(new StatusPart.OfMachine(2, 1, true));
+        asker.expectMessage(new StatusPart.OfMachine(2, 1, true, false));
     }
 
     @Test

@@ -168,7 +168,7 @@ final class Situation {
                 gateway,
                 election.view(now),
                 logs.get("n1").view(now),
-                new StatusPart.OfMachine(applied, 0, hasState),
+                new StatusPart.OfMachine(applied, 0, hasState, false),
                 snapshots));
     }
 

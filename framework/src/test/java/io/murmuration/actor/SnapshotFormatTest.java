@@ -9,6 +9,7 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Snapshot;
 import java.util.LinkedHashMap;
@@ -85,8 +86,33 @@ class SnapshotFormatTest {
         Map<String, Snapshot> samples = new LinkedHashMap<>();
         samples.put("Snapshot with all that there can be", FULL);
         samples.put("Snapshot of an empty machine", EMPTY);
+        samples.put("Snapshot after an activation", at(WireSamples.ACTIVATED));
 
         new CodecGoldens("snapshot", new Goldens()).check(samples, Object::getClass);
+    }
+
+    private static Snapshot at(Members members) {
+        return new Snapshot(
+                WireSamples.GROUP,
+                new EntryId(7, 3),
+                members,
+                1,
+                2,
+                3,
+                4,
+                5,
+                List.of(),
+                List.of(),
+                state(WireSamples.ADD));
+    }
+
+    @Test
+    void refusesAFeatureLevelThatThisBuildDoesNotSupport() {
+        Blocks newer = SnapshotFormat.toBlocks(at(WireSamples.THREE.withFeatureLevel(FeatureLevel.LATEST + 1)), MAX);
+
+        assertThatThrownBy(() -> SnapshotFormat.fromBlocks(newer))
+                .isInstanceOf(MalformedException.class)
+                .hasMessageContainingAll("feature level " + (FeatureLevel.LATEST + 1), "Upgrade this node");
     }
 
     @Test
@@ -104,11 +130,11 @@ class SnapshotFormatTest {
     @Test
     void refusesAnotherVersion() {
         byte[] bytes = SnapshotFormat.toBlocks(FULL, MAX).joined();
-        bytes[0] = SnapshotFormat.VERSION + 1;
+        bytes[0] = SnapshotFormat.WITH_LEVEL + 1;
 
         assertThatThrownBy(() -> SnapshotFormat.fromBlocks(Blocks.of(bytes)))
                 .isInstanceOf(MalformedException.class)
-                .hasMessageContaining("version " + (SnapshotFormat.VERSION + 1))
+                .hasMessageContaining("version " + (SnapshotFormat.WITH_LEVEL + 1))
                 .hasMessageContaining("same version");
     }
 

@@ -42,6 +42,7 @@ final class WireSamples {
     static final Members THREE = Members.voting(List.of(N1, N2, N3));
     static final Members JOINT = new Members(List.of(N1, N2), List.of(N1), List.of(N3));
     static final Members NOTING = JOINT.noting(List.of(new OrderId(GROUP, 7), new OrderId(LIFE, 1L << 40)));
+    static final Members ACTIVATED = NOTING.withFeatureLevel(1);
     static final Encoded ADD = new Encoded(7713, "example.Counter$Add", new byte[] {1, 2, 3});
     static final Encoded RESET = new Encoded(-5, "example.Counter$Reset", new byte[0]);
     private static final long LARGE = 1L << 40;
@@ -102,6 +103,10 @@ final class WireSamples {
         bodies.put("Outdated", new LogRpc.Outdated(5, 9));
         bodies.put("SnapshotOffer", new LogRpc.SnapshotOffer(3, 9, HELD));
         bodies.put("Distrusted", new LogRpc.Distrusted(3, 9, N2.incarnation(), 17));
+        bodies.put("ConfirmLevel", new LogRpc.ConfirmLevel(3, 2));
+        bodies.put("LevelConfirmed", new LogRpc.LevelConfirmed(3, 2, 1));
+        bodies.put(
+                "AppendEntries with an activation", new LogRpc.AppendEntries(3, 9, new EntryId(6, 3), activation(), 6));
         bodies.put("SnapshotWanted", new SnapshotRpc.SnapshotWanted(4096));
         bodies.put("SnapshotHeld", new SnapshotRpc.SnapshotHeld(HELD));
         bodies.put("SnapshotPull", new SnapshotRpc.SnapshotPull(SNAPSHOT, 65536));
@@ -192,6 +197,10 @@ final class WireSamples {
                 new ClientRpc.Ruled(LIFE, 7, new Ruling.StillWanted(new Ticket(3, 300)), 3));
     }
 
+    private static List<Entry> activation() {
+        return List.of(new Entry(new EntryId(7, 3), 1_795_000_000_000L, new Payload.MembersSet(ACTIVATED)));
+    }
+
     static Map<String, StoreRecord> records() {
         EntryId last = new EntryId(4096, 3);
         Ballot cast = new Ballot(4, N2);
@@ -210,6 +219,10 @@ final class WireSamples {
         records.put(
                 "SnapshotInstalled with a suffix kept", new StoreRecord.SnapshotInstalled(base, new EntryId(4100, 4)));
         records.put("SnapshotInstalled with nothing kept", new StoreRecord.SnapshotInstalled(base, null));
+        records.put("EntriesAppended with an activation", new StoreRecord.EntriesAppended(activation()));
+        StoreRecord.Base activated = new StoreRecord.Base(GROUP, N1.incarnation(), THREE, ACTIVATED, cast, last);
+        records.put("PrefixDropped after an activation", new StoreRecord.PrefixDropped(activated));
+        records.put("SnapshotInstalled after an activation", new StoreRecord.SnapshotInstalled(activated, null));
         return records;
     }
 }

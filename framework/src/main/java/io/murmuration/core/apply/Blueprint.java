@@ -1,7 +1,6 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.machine.StateMachine;
 import java.util.UUID;
@@ -45,9 +44,5 @@ public record Blueprint<S>(
     /** A machine of nobody, for tools and tests: it belongs to no group, so it is compared with nothing. */
     static <S> Blueprint<S> alone(String group, StateMachine<S> machine, Codec codec) {
         return new Blueprint<>(group, NOBODY, machine, codec, MachineSettings.DEFAULT);
-    }
-
-    Folded<S> initial(Members base) {
-        return new Folded<>(this, base);
     }
 }

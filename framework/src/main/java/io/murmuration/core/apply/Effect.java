@@ -114,14 +114,27 @@ public sealed interface Effect {
 
     /**
      * A snapshot is to be made of this: encoded and stored elsewhere, while folding goes on. Answered by
-     * {@link Machine#snapshotEnded}; until then there is no other.
+     * {@link Machine#snapshotEnded}, or by {@link Machine#snapshotNeedsPause} if the state is mutable; until then there
+     * is no other.
      *
-     * @param image all that the Machine is at its index; immutable
+     * @param image all that the Machine is at its index
      */
     record Take(Image<?> image) implements Effect {
         @Override
         public void to(Port port) {
             port.take(image);
+        }
+    }
+
+    /**
+     * As {@link Take}, but nothing is folded until {@link Machine#snapshotEncoded} or {@link Machine#snapshotEnded}.
+     *
+     * @param image all that the Machine is at its index
+     */
+    record TakePaused(Image<?> image) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.takePaused(image);
         }
     }
 

@@ -7,6 +7,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
@@ -40,14 +41,14 @@ final class Folded<S> {
     private record CarriedOut(Reply reply, long digest) {}
 
     /** The initial state, at index 0. */
-    Folded(Blueprint<S> blueprint, Members base) {
+    Folded(Blueprint<S> blueprint, Members base, S initial) {
         this.group = blueprint.group();
         this.machine = blueprint.machine();
         this.codec = blueprint.codec();
         this.bounds = blueprint.settings().sessions();
         this.chain = new OutcomeChain(blueprint.shape(), blueprint.settings().epochEntries());
         this.history = new History(codec, blueprint.settings().watchBytes());
-        this.state = machine.initial();
+        this.state = initial;
         this.members = base;
         this.sessions = new Sessions(bounds);
     }
@@ -124,8 +125,11 @@ final class Folded<S> {
         } else if (entry.payload() instanceof Payload.MembersSet set) {
             members = set.members();
             chain.add(entry.id(), now, Kind.MEMBERS, 0);
-        } else {
+        } else if (entry.payload() instanceof Payload.NoOp) {
             chain.add(entry.id(), now, Kind.NO_OP, 0);
+        } else {
+            throw new InvariantViolation("Group " + group + " cannot apply the entry " + entry.id() + " of the kind "
+                    + entry.payload().getClass().getSimpleName() + ". A committed entry is never skipped.");
         }
         time = now;
         applied = entry.id();
@@ -192,7 +196,8 @@ final class Folded<S> {
             if (answers != null) {
                 answers.lost(meta.index(), name, thrown);
             }
-            return withoutDigest(ReplyRule.unencodable(name));
+            return withoutDigest(
+                    ReplyRule.unencodable(name, thrown instanceof Codec.CodecException refused ? refused.path() : ""));
         }
     }
 

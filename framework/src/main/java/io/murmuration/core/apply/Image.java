@@ -1,9 +1,15 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.Verification;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 
@@ -17,7 +23,7 @@ import java.util.UUID;
  * @param shape under which {@code chain} was made ({@link Codec#replyShape}); 0 if under none or under several
  * @param chain what the outcomes up to there hash to, since the epoch of that index began
  * @param sessions who asked what, and what was answered
- * @param state the user's state, immutable
+ * @param state the user's state; if it is mutable, valid only until the next entry is applied
  * @param <S> the type of the state
  */
 public record Image<S>(
@@ -38,6 +44,29 @@ public record Image<S>(
      * @throws Codec.CodecException if no serializer takes the state, or it has more bytes
      */
     public Snapshot encoded(UUID group, Codec codec, long bytesMax) {
+        return snapshot(group, sessions.open(), codec.encodeState(state, bytesMax));
+    }
+
+    /**
+     * Encodes the image at the feature level of its members, and verifies the state. May take long; on any thread.
+     *
+     * @param group the group's id
+     * @param codec encodes and verifies the state
+     * @param bytesMax the most bytes that the state may have
+     * @return the snapshot and the result of the verification
+     * @throws Codec.CodecException if the state cannot be encoded or decoded, or has more bytes
+     */
+    public Verification<Snapshot> verified(UUID group, Codec codec, long bytesMax) {
+        Verification<EncodedState> verified = codec.encodeAndVerifyState(state, bytesMax, members.featureLevel());
+        List<Snapshot.Session> open = members.featureLevel() >= FeatureLevel.TAGGED_ENCODING
+                ? sessions.open()
+                : sessions.open().stream()
+                        .map(session -> atBaseLevel(session, codec))
+                        .toList();
+        return new Verification<>(snapshot(group, open, verified.encoded()), verified.failure());
+    }
+
+    private Snapshot snapshot(UUID group, List<Snapshot.Session> open, EncodedState encoded) {
         return new Snapshot(
                 group,
                 last,
@@ -47,9 +76,28 @@ public record Image<S>(
                 time.clockMillis(),
                 shape,
                 chain,
-                sessions.open(),
+                open,
                 sessions.gone(),
-                codec.encodeState(state, bytesMax));
+                encoded);
+    }
+
+    /** Replies are sent in the tagged encoding at any level, but stored in it only once it is active. */
+    private static Snapshot.Session atBaseLevel(Snapshot.Session session, Codec codec) {
+        List<ClientRpc.Outcome> outcomes = session.outcomes().stream()
+                .map(each -> new ClientRpc.Outcome(each.serial(), each.index(), atBaseLevel(each.reply(), codec)))
+                .toList();
+        return new Snapshot.Session(
+                session.session(), session.life(), session.node(), session.lowest(), session.usedMillis(), outcomes);
+    }
+
+    private static ClientRpc.Reply atBaseLevel(ClientRpc.Reply reply, Codec codec) {
+        if (!(reply instanceof ClientRpc.Reply.Replied replied)) {
+            return reply;
+        }
+        Encoded base = codec.atBaseLevel(replied.value());
+        return base != null
+                ? new ClientRpc.Reply.Replied(base)
+                : new ClientRpc.Reply.Unencodable("A snapshot cannot keep it before feature level 1 is active.");
     }
 
     /**

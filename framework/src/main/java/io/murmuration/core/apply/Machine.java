@@ -29,6 +29,8 @@ public final class Machine<S> {
     /** The most entries that are folded before other messages are seen. */
     public static final int SLICE_ENTRIES = 256;
 
+    private static final long NOT_PAUSED = -1;
+
     private final String group;
     private final long hashEvery;
     private final Folded<S> folded;
@@ -40,6 +42,9 @@ public final class Machine<S> {
     private EntryId received = EntryId.NONE;
     private boolean hasState = true;
     private boolean continues;
+    /** The index of the snapshot for which folding is paused, or {@link #NOT_PAUSED}. */
+    private long pausedAt = NOT_PAUSED;
+
     private final Reads reads;
 
     private record Pending(Entry entry, boolean answering) {}
@@ -62,9 +67,20 @@ public final class Machine<S> {
      * @param base the members that founded the group
      */
     public Machine(Blueprint<S> blueprint, Members base) {
+        this(blueprint, base, blueprint.machine().initial());
+    }
+
+    /**
+     * A machine at index 0 that has its own copy of the initial state.
+     *
+     * @param blueprint what it is made from
+     * @param base the initial members of the group
+     * @param initial the state before the first command
+     */
+    public Machine(Blueprint<S> blueprint, Members base, S initial) {
         group = blueprint.group();
         hashEvery = blueprint.settings().hashEvery();
-        folded = blueprint.initial(base);
+        folded = new Folded<>(blueprint, base, initial);
         taking = new Taking(blueprint.settings().snapshotBytes());
         agreement = new Agreement(blueprint);
         reads = new Reads(folded);
@@ -138,6 +154,10 @@ public final class Machine<S> {
      * @return what to do
      */
     public List<Effect> slice() {
+        if (isPaused()) {
+            continues = false;
+            return List.of();
+        }
         Answers answers = new Answers();
         List<Effect> notices = new ArrayList<>(0);
         EntryId before = applied();
@@ -219,7 +239,45 @@ public final class Machine<S> {
      */
     public List<Effect> snapshotEnded(long index, boolean stored) {
         taking.ended(index, stored);
-        return takeIfDue(new ArrayList<>(1));
+        return takeIfDue(new ArrayList<>(snapshotEncoded(index)));
+    }
+
+    /**
+     * The state of {@link Effect.Take} is mutable, so later folds may have modified it. Takes the snapshot again at the
+     * current index, and folds nothing until {@link #snapshotEncoded} or {@link #snapshotEnded}.
+     *
+     * @param index the index of the snapshot that was given up
+     * @return what to do
+     */
+    public List<Effect> snapshotNeedsPause(long index) {
+        if (!taking.restarts(index, applied().index())) {
+            return List.of();
+        }
+        pausedAt = applied().index();
+        return List.of(new Effect.TakePaused(folded.image()));
+    }
+
+    /**
+     * The state of {@link Effect.TakePaused} is no longer being read, and folding resumes.
+     *
+     * @param index the snapshot's index
+     * @return what to do
+     */
+    public List<Effect> snapshotEncoded(long index) {
+        if (index != pausedAt) {
+            return List.of();
+        }
+        pausedAt = NOT_PAUSED;
+        if (continues || backlog.isEmpty()) {
+            return List.of();
+        }
+        continues = true;
+        return List.of(new Effect.Continue());
+    }
+
+    /** {@return whether folding waits for a snapshot of a mutable state} */
+    public boolean isPaused() {
+        return pausedAt != NOT_PAUSED;
     }
 
     /**
@@ -371,6 +429,7 @@ public final class Machine<S> {
     /** All but the reads that wait. A slice that is on its way will find what comes next. */
     private void become(Image<?> image) {
         folded.restore(image);
+        pausedAt = NOT_PAUSED;
         hasState = true;
         backlog.clear();
         received = image.last();

@@ -68,9 +68,18 @@ public interface Port {
     /**
      * Have a snapshot made and stored, and then call {@link Machine#snapshotEnded}.
      *
-     * @param image what it is to hold; immutable
+     * @param image what it is to hold
      */
     void take(Image<?> image);
+
+    /**
+     * As {@link #take}, while folding is paused. Call {@link Machine#snapshotEncoded} to resume before it is stored.
+     *
+     * @param image what it is to hold
+     */
+    default void takePaused(Image<?> image) {
+        take(image);
+    }
 
     /**
      * Tell the Machines of all other members.

@@ -26,9 +26,9 @@ final class ReplyRule {
     }
 
     /** The words must be the same on all nodes, and no serializer promises that of its exceptions: so they are ours. */
-    static Reply.Unencodable unencodable(String command) {
-        return new Reply.Unencodable("No configured serializer takes the reply to " + command
-                + "; reply with a record, a boxed primitive, a string or a collection of these.");
+    static Reply.Unencodable unencodable(String command, String path) {
+        return new Reply.Unencodable("The reply to " + command + " cannot be encoded, or encoding would change it"
+                + (path.isEmpty() ? "" : " at " + path) + "; the leader's log has the details.");
     }
 
     /** The fold replied null. */

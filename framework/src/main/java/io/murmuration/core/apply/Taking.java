@@ -40,6 +40,16 @@ final class Taking {
         return due;
     }
 
+    /** Whether the running snapshot has this index; if so, it is replaced by one at the applied index. */
+    boolean restarts(long index, long applied) {
+        if (index != running) {
+            return false;
+        }
+        running = applied;
+        bytes = 0;
+        return true;
+    }
+
     /** It is stored, or could not be. After a failure the distance is counted anew: the disk is not asked at once. */
     void ended(long index, boolean stored) {
         if (index != running) {

@@ -172,10 +172,10 @@ final class Sentences {
     }
 
     static String unknownType(String group, String leader, Pending command) {
-        return leader + ", which leads group " + group + ", or most of its members do not know commands of the type "
+        return leader + ", which leads group " + group + ", or another member cannot decode this command of the type "
                 + command.command.manifest()
-                + ", so this one was not logged: every such replica would have stopped there. If the type is new,"
-                + " deploy it to all members before it is asked; if not, look whether this is the group that is meant.";
+                + ", so it was not logged. If the type, one of its components or an enum constant is new, deploy it to"
+                + " all members first. Otherwise check the group's name and the leader's log.";
     }
 
     static String replicaDown(String group, String why) {

@@ -313,6 +313,11 @@ final class Change {
         return members.joint() || !members.votes(state.self());
     }
 
+    /** Whether a configuration entry may be appended without disturbing a change. */
+    boolean isIdle() {
+        return run == null && free();
+    }
+
     /** Whether a change may begin by itself. */
     private boolean free() {
         return state.commit() >= noOp && !pending() && !unfinished;

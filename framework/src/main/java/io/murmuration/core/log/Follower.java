@@ -105,6 +105,9 @@ final class Follower {
         } else if (message instanceof Distrusted said
                 && said.incarnation().equals(state.self().incarnation())) {
             distrusted = said;
+        } else if (message instanceof LogRpc.ConfirmLevel) {
+            int allowed = state.settings().capabilities().featureLevel();
+            send(from.node(), new LogRpc.LevelConfirmed(term, message.sequence(), allowed));
         }
     }
 
@@ -210,9 +213,9 @@ final class Follower {
      */
     private void tellLeaderHeard(Peer from, long now) {
         boolean due = !told || Deadline.due(typesAt, now);
-        if (due && !state.settings().types().isEmpty()) {
+        if (due && !state.announcement().isEmpty()) {
             typesAt = now + TYPES_TIMEOUTS * state.settings().timeoutNanos();
-            send(from.node(), new LogRpc.TypesKnown(term, 0, state.settings().types()));
+            send(from.node(), new LogRpc.TypesKnown(term, 0, state.announcement()));
         }
         long interval = state.settings().timeoutNanos() / 20;
         if (!told || Deadline.due(toldAt + interval, now)) {

@@ -61,6 +61,7 @@ final class Leader {
 
     private final ArrayList<Read> reads = new ArrayList<>();
     private final Change change;
+    private final Activation activation;
     /** Both clocks at one moment, from which the stamp of an entry that nobody proposed is reckoned. */
     private Moment clocks;
     /** When a snapshot may be asked for again. */
@@ -80,7 +81,7 @@ final class Leader {
         this.noOp = state.tail().lastIndex() + 1;
         this.replication = new Replication(state, term, at.nanos());
         this.desk = new OrderDesk(state, term);
-        this.versions = new Versions(state.settings().types());
+        this.versions = new Versions(state.settings());
         this.handOver = new HandOver(state, replication, desk, term);
         append(List.of(new Entry(new EntryId(noOp, term), at.millis(), new NoOp())), at.nanos());
         replication.probeAll(at.nanos());
@@ -88,6 +89,8 @@ final class Leader {
         this.clocks = at;
         this.change = new Change(
                 state, replication, desk, this::appendMembers, handOver::toBest, new EntryId(noOp, term), at.nanos());
+        this.activation = new Activation(
+                state, term, () -> change.isIdle() && !handOver.holdsBack(), this::appendMembers, at.nanos());
     }
 
     long term() {
@@ -95,8 +98,9 @@ final class Leader {
     }
 
     void propose(String node, Propose proposed, Moment at) {
-        Propose message = known(node, proposed);
-        if (overloaded(Proposals.size(message), at)) {
+        boolean early = awaitsActivation(proposed, at.nanos());
+        Propose message = early ? proposed : known(node, proposed, at.nanos());
+        if (early || overloaded(Proposals.size(message), at)) {
             List<Long> serials = new ArrayList<>(message.proposals().size());
             message.proposals().forEach(proposal -> serials.add(proposal.serial()));
             refuse(node, new Refused(message.life(), message.batch(), serials, Refusal.OVERLOADED, own(), true));
@@ -106,12 +110,26 @@ final class Leader {
         askForFlush();
     }
 
-    /** No replica skips what is committed: one command of an unknown type would stop them all. */
-    private Propose known(String node, Propose message) {
+    /** The sender retries such a message, so a new group takes every command although it has yet to activate. */
+    private boolean awaitsActivation(Propose message, long now) {
+        return state.members().featureLevel() < state.settings().capabilities().featureLevel()
+                && !message.proposals().stream().allMatch(each -> isActive(each.command()))
+                && activation.isExpected(now);
+    }
+
+    private boolean isActive(Encoded command) {
+        return state.settings().capabilities().levelOf().applyAsInt(command)
+                <= state.members().featureLevel();
+    }
+
+    /** No replica skips a committed entry, so one command that cannot be decoded would stop them all. */
+    private Propose known(String node, Propose message, long now) {
         Predicate<Encoded> knows = state.settings().knows();
+        Predicate<Peer> responsive = peer -> replication.answers(peer, now);
         List<Long> unknown = new ArrayList<>(0);
         for (Proposal each : message.proposals()) {
-            if (!knows.test(each.command()) || !versions.carry(state.members(), each.command())) {
+            Encoded command = each.command();
+            if (!isActive(command) || !knows.test(command) || !versions.carry(state.members(), command, responsive)) {
                 unknown.add(each.serial());
             }
         }
@@ -226,7 +244,11 @@ final class Leader {
         } else if (message instanceof Mismatched mismatched) {
             replication.mismatched(from, mismatched, now);
         } else if (message instanceof TypesKnown known) {
-            versions.told(from, known.types());
+            Announcement announcement = Announcement.parse(known.types());
+            versions.told(from, announcement.names());
+            activation.announced(from, announcement.featureLevel(), now);
+        } else if (message instanceof LogRpc.LevelConfirmed confirmed) {
+            activation.confirmed(from, confirmed, now);
         }
     }
 
@@ -261,13 +283,15 @@ final class Leader {
     void wake(long now) {
         replication.wake(now);
         change.wake(now);
+        activation.step(now);
         if (handOver.wake(now)) {
             flush(now);
         }
     }
 
     long wakeAt() {
-        return Deadline.earlier(Deadline.earlier(replication.wakeAt(), change.wakeAt()), handOver.wakeAt());
+        long at = Deadline.earlier(Deadline.earlier(replication.wakeAt(), change.wakeAt()), handOver.wakeAt());
+        return Deadline.earlier(at, activation.wakeAt());
     }
 
     /** Leadership has ended. */
@@ -320,6 +344,7 @@ final class Leader {
         flush(now);
         replication.feedAll(now);
         change.step(now);
+        activation.step(now);
         handOver.advanced();
     }
 

@@ -13,8 +13,9 @@ import java.util.function.Predicate;
  * @param logBytesMax proposals are refused when the log in memory would grow beyond it
  * @param tailBytesMax so much of the log in front of the last snapshot is kept for slow followers
  * @param replaceLost whether a voter whose disk was lost is replaced without an order
- * @param knows whether this version knows the type of a command; a leader appends no other
+ * @param knows whether this version can decode a command; a leader appends no other
  * @param types the types that it knows, as other versions are told; none if it does not say
+ * @param capabilities the feature level that this node allows, and the parts of its types
  */
 public record LogSettings(
         Duration electionTimeout,
@@ -22,7 +23,8 @@ public record LogSettings(
         long tailBytesMax,
         boolean replaceLost,
         Predicate<Encoded> knows,
-        Set<String> types) {
+        Set<String> types,
+        Capabilities capabilities) {
     private static final long RECENT_BYTES_MAX = 1 << 20;
     /** So many letters fit into a message; a version with more to say says nothing. */
     private static final int TYPES_LETTERS_MAX = 1 << 16;
@@ -34,7 +36,27 @@ public record LogSettings(
                     "Election time-out and log bound must be positive, and the tail not negative, but they are "
                             + electionTimeout + ", " + logBytesMax + " and " + tailBytesMax + ".");
         }
-        types = types.stream().mapToLong(String::length).sum() > TYPES_LETTERS_MAX ? Set.of() : Set.copyOf(types);
+        types = fitsIntoMessage(types) ? Set.copyOf(types) : Set.of();
+    }
+
+    /**
+     * Settings of a Log that activates no feature level.
+     *
+     * @param electionTimeout T
+     * @param logBytesMax the bound of the log in memory
+     * @param tailBytesMax the tail for slow followers
+     * @param replaceLost whether a lost disk is replaced without an order
+     * @param knows whether this version can decode a command
+     * @param types the types that it knows
+     */
+    public LogSettings(
+            Duration electionTimeout,
+            long logBytesMax,
+            long tailBytesMax,
+            boolean replaceLost,
+            Predicate<Encoded> knows,
+            Set<String> types) {
+        this(electionTimeout, logBytesMax, tailBytesMax, replaceLost, knows, types, Capabilities.NONE);
     }
 
     /**
@@ -67,5 +89,9 @@ public record LogSettings(
 
     long timeoutNanos() {
         return electionTimeout.toNanos();
+    }
+
+    static boolean fitsIntoMessage(Set<String> names) {
+        return names.stream().mapToLong(String::length).sum() <= TYPES_LETTERS_MAX;
     }
 }

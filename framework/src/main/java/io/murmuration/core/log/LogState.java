@@ -9,6 +9,7 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ final class LogState {
     private final Feed feed = new Feed();
     private final Prefix prefix;
     private final Members founded;
+    private final Set<String> announcement;
     private final Arrival arrival = new Arrival();
     private List<Effect> effects = new ArrayList<>();
     private long commit;
@@ -43,6 +45,7 @@ final class LogState {
         this.members = new MembersRule(recovered.baseMembers(), recovered.base().index());
         this.members.appended(recovered.entries());
         this.founded = recovered.founded();
+        this.announcement = Set.copyOf(Announcement.of(settings).toNames());
         this.commit = recovered.base().index();
         this.prefix = new Prefix(this, recovered.group());
         this.mayStand = standing();
@@ -55,6 +58,11 @@ final class LogState {
 
     LogSettings settings() {
         return settings;
+    }
+
+    /** What this node announces to each leader; see {@link Announcement}. */
+    Set<String> announcement() {
+        return announcement;
     }
 
     /** What a leader lets the log grow to: what the settings say, or less while the node's memory is full. */

@@ -124,7 +124,9 @@ public final class ReplicatedLog {
             early.hold(from, message);
         } else if (message instanceof AppendEntries request) {
             request(from, request, now);
-        } else if (message instanceof LogRpc.SnapshotOffer || message instanceof LogRpc.Distrusted) {
+        } else if (message instanceof LogRpc.SnapshotOffer
+                || message instanceof LogRpc.Distrusted
+                || message instanceof LogRpc.ConfirmLevel) {
             told(from, message, now);
         } else if (leader != null && message.term() == fence) {
             leader.reply(from, message, now);

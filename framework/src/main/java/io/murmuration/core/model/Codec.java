@@ -5,14 +5,61 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns users' values into bytes and back. Thread-safe. */
 public interface Codec {
+
+    /** Separates a type from one of its parts in {@link #typeParts}. */
+    char PART_SEPARATOR = '#';
     /**
      * Encodes a value.
      *
      * @param value a command, a reply or a state
      * @return its bytes, with what is needed to decode them
-     * @throws CodecException if no serializer takes it
+     * @throws CodecException if no serializer takes it, or it would be decoded as a different value
      */
     Encoded encode(Object value);
+
+    /**
+     * Copies a value by encoding and decoding it.
+     *
+     * @param value a reply
+     * @return a value that behaves the same and shares nothing mutable with it
+     * @throws CodecException as {@link #encode} does
+     */
+    default Object copy(Object value) {
+        return decode(encode(value));
+    }
+
+    /**
+     * Encodes a command at the lowest feature level that preserves it.
+     *
+     * @param value a command
+     * @return its encodings, which are known to be decodable here
+     * @throws CodecException if no serializer takes it, or it would be decoded as a different value
+     */
+    default Encodings encodeForLog(Object value) {
+        Encoded encoded = encode(value);
+        requireDecodable(encoded);
+        return Encodings.of(encoded);
+    }
+
+    /**
+     * Converts a reply for a snapshot of a group that has activated no feature level.
+     *
+     * @param reply what {@link #encode} returned, on any node
+     * @return an encoding that needs no level, or null if there is none that preserves contents and order
+     */
+    default @Nullable Encoded atBaseLevel(Encoded reply) {
+        return reply;
+    }
+
+    /**
+     * The feature level that must be active before a command is logged.
+     *
+     * @param command what {@link #encodeForLog} returned, on any node
+     * @return a {@link FeatureLevel}
+     */
+    default int featureLevel(Encoded command) {
+        return FeatureLevel.BASE;
+    }
 
     /**
      * Decodes a value.
@@ -50,6 +97,49 @@ public interface Codec {
      */
     default Set<String> types() {
         return Set.of();
+    }
+
+    /**
+     * The parts of this version's commands that another version may lack: enum constants, members of sealed types and
+     * record components, as {@code Type#part}. Each type whose parts are listed also appears as {@code Type#}.
+     *
+     * @return the names
+     */
+    default Set<String> typeParts() {
+        return Set.of();
+    }
+
+    /**
+     * What a member must know to decode a command.
+     *
+     * @param command a command that can be decoded here
+     * @return the names that it uses, of {@link #types} and {@link #typeParts}
+     */
+    default Set<String> partsOf(Encoded command) {
+        return Set.of(command.manifest());
+    }
+
+    /**
+     * Whether nothing reachable from a value can be modified. Safe to call while another thread modifies the value.
+     *
+     * @param value a state or a reply
+     * @return false if in doubt
+     */
+    default boolean isImmutable(Object value) {
+        return true;
+    }
+
+    /**
+     * Encodes a state, decodes it, and compares the result with the state.
+     *
+     * @param state a state that no thread modifies meanwhile
+     * @param bytesMax the most bytes that it may have
+     * @param featureLevel the active level, which limits the encodings
+     * @return its bytes and the result of the comparison
+     * @throws CodecException if it cannot be encoded or decoded, or has more bytes
+     */
+    default Verification<EncodedState> encodeAndVerifyState(Object state, long bytesMax, int featureLevel) {
+        return new Verification<>(encodeState(state, bytesMax), null);
     }
 
     /**
@@ -105,6 +195,8 @@ public interface Codec {
     final class CodecException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
+        private final String path;
+
         /**
          * Says which class and why.
          *
@@ -112,7 +204,24 @@ public interface Codec {
          * @param cause what the serializer threw, or null if none was asked
          */
         public CodecException(String message, @Nullable Throwable cause) {
+            this(message, cause, "");
+        }
+
+        /**
+         * Also names the field.
+         *
+         * @param message a full sentence with the way out
+         * @param cause what the serializer threw, or null if none was asked
+         * @param path see {@link #path}
+         */
+        public CodecException(String message, @Nullable Throwable cause, String path) {
             super(message, cause);
+            this.path = path;
+        }
+
+        /** {@return the path of the field that would change, without indices and keys; empty if it is not known} */
+        public String path() {
+            return path;
         }
     }
 }

@@ -33,10 +33,11 @@ public record Encoded(int serializer, String manifest, byte[] bytes) {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Encoded that
-                && serializer == that.serializer
-                && manifest.equals(that.manifest)
-                && Arrays.equals(bytes, that.bytes);
+        return this == other
+                || (other instanceof Encoded that
+                        && serializer == that.serializer
+                        && manifest.equals(that.manifest)
+                        && Arrays.equals(bytes, that.bytes));
     }
 
     @Override

@@ -81,7 +81,7 @@ public sealed interface LogRpc extends Rpc {
      *
      * @param term the follower's term
      * @param sequence 0: it answers no message
-     * @param types their manifests
+     * @param types their manifests and parts, and the feature level that the follower allows
      */
     record TypesKnown(long term, long sequence, Set<String> types) implements LogRpc {
         /** Copies the set. */
@@ -110,4 +110,22 @@ public sealed interface LogRpc extends Rpc {
      * @param acknowledged the last index that it had acknowledged
      */
     record Distrusted(long term, long sequence, UUID incarnation, long acknowledged) implements LogRpc {}
+
+    /**
+     * Asks a follower which feature level it allows now. Sent only to followers that have announced a level, because
+     * older builds cannot read it.
+     *
+     * @param term the leader's term
+     * @param sequence the leader's count of confirmation rounds in this term
+     */
+    record ConfirmLevel(long term, long sequence) implements LogRpc {}
+
+    /**
+     * The answer to {@link ConfirmLevel}.
+     *
+     * @param term the follower's term
+     * @param sequence the round that is answered
+     * @param featureLevel the highest level that the follower supports and its operator allows
+     */
+    record LevelConfirmed(long term, long sequence, int featureLevel) implements LogRpc {}
 }

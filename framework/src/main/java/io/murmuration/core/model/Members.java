@@ -18,8 +18,10 @@ import java.util.stream.Stream;
  * @param learners those who receive the log and are not counted
  * @param orders which orders these members, or earlier ones, have settled, the latest last; so that each takes effect
  *     once, whoever leads when it is repeated
+ * @param featureLevel the active {@link FeatureLevel}, which every member must support
  */
-public record Members(List<Peer> voters, List<Peer> outgoing, List<Peer> learners, List<OrderId> orders) {
+public record Members(
+        List<Peer> voters, List<Peer> outgoing, List<Peer> learners, List<OrderId> orders, int featureLevel) {
     /** So many settled orders are remembered. Whoever repeats one waits for its answer still, and operators are few. */
     public static final int ORDERS_MAX = 64;
 
@@ -32,6 +34,18 @@ public record Members(List<Peer> voters, List<Peer> outgoing, List<Peer> learner
         outgoing = outgoing.stream().sorted().distinct().toList();
         learners = learners.stream().sorted().distinct().toList();
         orders = List.copyOf(orders.subList(Math.max(0, orders.size() - ORDERS_MAX), orders.size()));
+    }
+
+    /**
+     * Members of a group that has activated no feature level.
+     *
+     * @param voters those who vote and are counted
+     * @param outgoing the voters of the old configuration, or nobody
+     * @param learners those who receive the log and are not counted
+     * @param orders the settled admin requests, the latest last
+     */
+    public Members(List<Peer> voters, List<Peer> outgoing, List<Peer> learners, List<OrderId> orders) {
+        this(voters, outgoing, learners, orders, FeatureLevel.BASE);
     }
 
     /**
@@ -64,7 +78,17 @@ public record Members(List<Peer> voters, List<Peer> outgoing, List<Peer> learner
      * @return members that remember what these remember
      */
     public Members then(List<Peer> voting, List<Peer> leaving, List<Peer> learning) {
-        return new Members(voting, leaving, learning, orders);
+        return new Members(voting, leaving, learning, orders, featureLevel);
+    }
+
+    /**
+     * The same members at another feature level.
+     *
+     * @param level the level
+     * @return members that differ in nothing else
+     */
+    public Members withFeatureLevel(int level) {
+        return new Members(voters, outgoing, learners, orders, level);
     }
 
     /**
@@ -80,16 +104,16 @@ public record Members(List<Peer> voters, List<Peer> outgoing, List<Peer> learner
         LinkedHashSet<OrderId> all = new LinkedHashSet<>(orders);
         all.removeAll(settled);
         all.addAll(settled);
-        return new Members(voters, outgoing, learners, new ArrayList<>(all));
+        return new Members(voters, outgoing, learners, new ArrayList<>(all), featureLevel);
     }
 
     /**
      * Who belongs to the group, whatever was ordered.
      *
-     * @return the same members without orders
+     * @return the same members without orders and feature level
      */
     public Members bare() {
-        return orders.isEmpty() ? this : new Members(voters, outgoing, learners);
+        return orders.isEmpty() && featureLevel == FeatureLevel.BASE ? this : new Members(voters, outgoing, learners);
     }
 
     /**

@@ -44,7 +44,7 @@ public sealed interface Payload {
     }
 
     /**
-     * A change of members (§6), in force as soon as it is appended.
+     * A change of members (§6) or of their feature level, in force as soon as it is appended.
      *
      * @param members the members from this entry on
      */

@@ -1,5 +1,7 @@
 package io.murmuration.core.snapshot;
 
+import io.murmuration.core.client.Failure;
+
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.EntryId;
@@ -41,6 +43,7 @@ public final class Snapshots {
     private long covered;
     private boolean tookForOthers;
     private long tookForOthersAt;
+    private SnapshotsView.@Nullable Failure failure;
 
     /**
      * The Snapshots of a replica that has just started.
@@ -125,6 +128,7 @@ public final class Snapshots {
      */
     public List<Effect> encodingFailed(EntryId last, String why) {
         out.warn("The snapshot at " + last + " is not kept: " + why + ".");
+        failure = new SnapshotsView.Failure(last.index(), why);
         out.emit(new Effect.TakeEnded(last.index(), false));
         return out.take();
     }
@@ -154,6 +158,7 @@ public final class Snapshots {
         if (failed.pulled()) {
             intake.storeFailed(now);
         } else {
+            failure = new SnapshotsView.Failure(index, "it could not be saved (" + why + "); check this node's disk");
             out.emit(new Effect.TakeEnded(index, false));
         }
         saveNext();
@@ -314,7 +319,8 @@ public final class Snapshots {
      * @param now the monotonic clock
      */
     public SnapshotsView view(long now) {
-        return new SnapshotsView(intake.view(now), serving.view());
+        return new SnapshotsView(
+                intake.view(now), serving.view(), failure == null || holds(failure.index()) ? null : failure);
     }
 
     /** {@return the newest snapshot that this node holds, durable; null if there is none} */

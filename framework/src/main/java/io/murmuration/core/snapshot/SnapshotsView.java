@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param coming what this node pulls, or null
  * @param served who pulls from this node, or did
+ * @param failure why this node's last own snapshot failed; null once a snapshot reaches that far
  */
-public record SnapshotsView(@Nullable Coming coming, List<Served> served) {
+public record SnapshotsView(
+        @Nullable Coming coming,
+        List<Served> served,
+        @Nullable Failure failure) {
     /** Nothing travels. */
     public static final SnapshotsView NONE = new SnapshotsView(null, List.of());
 
@@ -20,6 +24,24 @@ public record SnapshotsView(@Nullable Coming coming, List<Served> served) {
     public SnapshotsView {
         served = List.copyOf(served);
     }
+
+    /**
+     * A view without a failed snapshot.
+     *
+     * @param coming what this node pulls, or null
+     * @param served who pulls from this node, or did
+     */
+    public SnapshotsView(@Nullable Coming coming, List<Served> served) {
+        this(coming, served, null);
+    }
+
+    /**
+     * A snapshot of this node that was not kept.
+     *
+     * @param index its index
+     * @param why the problem and the remedy, as a clause
+     */
+    public record Failure(long index, String why) {}
 
     /**
      * A snapshot on its way here. Times are in nanoseconds.

@@ -1,0 +1,32 @@
+package io.murmuration.core.log;
+
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.FeatureLevel;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+
+/**
+ * What this node's build and application version can read, beyond the names of its types.
+ *
+ * @param featureLevel the highest level that this node allows to be activated
+ * @param typeParts see {@link Codec#typeParts}
+ * @param levelOf the feature level that a command's encoding needs
+ * @param partsOf see {@link Codec#partsOf}
+ */
+public record Capabilities(
+        int featureLevel,
+        Set<String> typeParts,
+        ToIntFunction<Encoded> levelOf,
+        Function<Encoded, Set<String>> partsOf) {
+
+    /** Never activates a feature level, and identifies a command by its manifest alone. */
+    public static final Capabilities NONE = new Capabilities(
+            FeatureLevel.BASE, Set.of(), command -> FeatureLevel.BASE, command -> Set.of(command.manifest()));
+
+    /** Copies the set. */
+    public Capabilities {
+        typeParts = Set.copyOf(typeParts);
+    }
+}

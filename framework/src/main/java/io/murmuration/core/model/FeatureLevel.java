@@ -1,0 +1,19 @@
+package io.murmuration.core.model;
+
+/**
+ * Feature levels. A group's level is part of its {@link Members} and only rises. Nothing that needs a level is logged
+ * or stored before the entry that activates it, so members can be rolled back until then.
+ */
+public final class FeatureLevel {
+
+    /** The level of every group before its first activation. All builds support it. */
+    public static final int BASE = 0;
+
+    /** Commands and snapshots may use the tagged encoding of user values. */
+    public static final int TAGGED_ENCODING = 1;
+
+    /** The highest level that this build supports. */
+    public static final int LATEST = TAGGED_ENCODING;
+
+    private FeatureLevel() {}
+}
