@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,13 +29,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With each step all commands so far are folded from scratch: twice, and once more with every hash collection in
  * state and command iterating in another order. Replies, rejections and states must be equal each time, and no state
- * may change once it was handed out. With a codec each command, reply and state must survive the round trip.
+ * may change once it was handed out. Each command, reply and state must survive encoding and decoding with the
+ * {@link ProductionCodec}.
  *
  * <p>Not found: a fold that reads a date or a file that does not change in between; the order of a hash collection that
  * the state's own constructor copies into an immutable one, that {@code Collections.unmodifiableMap} or its like wraps,
  * or that a class holds which is no record; and a change inside of an object that has neither {@code equals} nor
- * {@code toString} of its own, unless there is a codec. A value; thread-safe as far as the machine is. Failures are
- * {@link AssertionError}s.
+ * {@code toString} of its own, after {@link #withoutEncoding}. A value; thread-safe as far as the machine is. Failures
+ * are {@link AssertionError}s.
  *
  * @param <S> the type of the state
  * @since 0.1.0
@@ -44,14 +46,14 @@ public final class StateMachineTestKit<S> {
     public static final Instant START = Instant.parse("2020-01-01T00:00:00Z");
 
     private final StateMachine<S> machine;
-    private final @Nullable Codec codec;
+    private final Supplier<@Nullable Codec> codec;
     private final List<StateMachineTestKitHistory.Step> steps;
     private final LogTime time;
     private final long next;
 
     private StateMachineTestKit(
             StateMachine<S> machine,
-            @Nullable Codec codec,
+            Supplier<@Nullable Codec> codec,
             List<StateMachineTestKitHistory.Step> steps,
             LogTime time,
             long next) {
@@ -71,18 +73,27 @@ public final class StateMachineTestKit<S> {
      */
     public static <S> StateMachineTestKit<S> of(StateMachine<S> machine) {
         LogTime start = LogTime.START.at(START.toEpochMilli());
-        return new StateMachineTestKit<>(machine, null, List.of(), start, 1);
+        return new StateMachineTestKit<>(machine, new DefaultCodec(machine), List.of(), start, 1);
     }
 
     /**
-     * Also demands that commands, replies and states survive a round trip.
+     * Uses another codec than the {@link ProductionCodec}, for example that of an ActorSystem with other settings.
      *
      * @param through what encodes and decodes them; {@link io.murmuration.actor.UserCodec#forGroup} makes what a group
      *     in production has
      * @return a kit with that codec
      */
     public StateMachineTestKit<S> encoding(Codec through) {
-        return new StateMachineTestKit<>(machine, through, steps, time, next);
+        return new StateMachineTestKit<>(machine, () -> through, steps, time, next);
+    }
+
+    /**
+     * Encodes nothing, for a machine whose types are not meant to be replicated yet.
+     *
+     * @return a kit that checks the folds alone
+     */
+    public StateMachineTestKit<S> withoutEncoding() {
+        return new StateMachineTestKit<>(machine, () -> null, steps, time, next);
     }
 
     /**
@@ -176,7 +187,7 @@ public final class StateMachineTestKit<S> {
      */
     @SuppressWarnings("unchecked") // the machine was built so that the answer is what the query promises
     public <R> Asked<S, R> whenAsked(Query<R> query) {
-        Object answer = new StateMachineTestKitHistory<>(machine, codec, steps).answered(query);
+        Object answer = new StateMachineTestKitHistory<>(machine, codec.get(), steps).answered(query);
         return new Asked<>(this, query, (R) answer);
     }
 
@@ -187,7 +198,29 @@ public final class StateMachineTestKit<S> {
     }
 
     private List<Applied<S, ?>> checked() {
-        return new StateMachineTestKitHistory<>(machine, codec, steps).checked();
+        return new StateMachineTestKitHistory<>(machine, codec.get(), steps).checked();
+    }
+
+    /** Made on first use, so that {@link #encoding} can replace one that would refuse the machine. */
+    private static final class DefaultCodec implements Supplier<@Nullable Codec> {
+        private final StateMachine<?> machine;
+        private @Nullable Codec codec;
+
+        DefaultCodec(StateMachine<?> machine) {
+            this.machine = machine;
+        }
+
+        @Override
+        public synchronized Codec get() {
+            if (codec == null) {
+                try {
+                    codec = ProductionCodec.of(machine);
+                } catch (IllegalArgumentException refused) {
+                    throw new AssertionError(refused.getMessage(), refused);
+                }
+            }
+            return codec;
+        }
     }
 
     /**

@@ -1,7 +1,11 @@
 package io.murmuration.testkit;
 
+import io.murmuration.actor.UserCodec;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Verification;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
@@ -23,7 +27,7 @@ final class StateMachineTestKitHistory<S> {
     record Step(Command<?> command, Meta meta) {}
 
     /** What a value looks like from outside: a state that was handed out must look the same for ever. */
-    private record Look(int hash, String text, @Nullable Encoded encoded) {}
+    private record Look(int hash, String text, @Nullable EncodedState encoded) {}
 
     StateMachineTestKitHistory(StateMachine<S> machine, @Nullable Codec codec, List<Step> steps) {
         this.machine = machine;
@@ -41,7 +45,7 @@ final class StateMachineTestKitHistory<S> {
             requireSame(looks.get(at), results.get(at).state(), "The state after " + command);
             roundTrip("The command", command);
             roundTrip("The reply", results.get(at).reply());
-            roundTrip("The state", results.get(at).state());
+            requireSnapshot(results.get(at).state());
         }
         awaitClock();
         compare(
@@ -127,7 +131,10 @@ final class StateMachineTestKitHistory<S> {
     }
 
     private Look look(Object value) {
-        return new Look(value.hashCode(), value.toString(), codec == null ? null : encoded(codec, "The state", value));
+        return new Look(
+                value.hashCode(),
+                value.toString(),
+                codec == null ? null : snapshot(codec, value).encoded());
     }
 
     private void requireSame(Look before, Object value, String what) {
@@ -148,9 +155,29 @@ final class StateMachineTestKitHistory<S> {
         } catch (Codec.CodecException e) {
             throw new AssertionError(what + " " + value + " cannot be decoded again: " + e.getMessage(), e);
         }
-        if (!value.equals(back)) {
+        // The production codec has compared more than equals does, and takes arrays by their contents.
+        if (!(codec instanceof UserCodec) && !value.equals(back)) {
             throw new AssertionError(what + " " + value + " came back from its encoding as " + back + ". "
                     + orElse(Incomparable.say(value), "Look at what its class does not tell the serializer."));
+        }
+    }
+
+    private void requireSnapshot(Object state) {
+        if (!(codec instanceof UserCodec)) {
+            roundTrip("The state", state);
+            return;
+        }
+        String failure = snapshot(codec, state).failure();
+        if (failure != null) {
+            throw new AssertionError("No snapshot of the state " + state + " would be kept: " + failure + ".");
+        }
+    }
+
+    private static Verification<EncodedState> snapshot(Codec codec, Object state) {
+        try {
+            return codec.encodeAndVerifyState(state, Integer.MAX_VALUE, FeatureLevel.LATEST);
+        } catch (Codec.CodecException e) {
+            throw new AssertionError("The state " + state + " cannot be encoded: " + e.getMessage(), e);
         }
     }
 

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ public final class JvmNode {
     private final String name;
     private final Class<?> main;
     private final List<String> arguments;
+    private @Nullable String classPath;
     private List<String> launcher = List.of();
     private List<String> options = List.of();
     private @Nullable JvmProcess process;
@@ -60,6 +62,17 @@ public final class JvmNode {
     }
 
     /**
+     * Sets the class path for the next start, for example that of another release in an upgrade test.
+     *
+     * @param entries as for {@code java -cp}; null for the class path of this JVM
+     * @return this node
+     */
+    public synchronized JvmNode classPath(@Nullable String entries) {
+        classPath = entries;
+        return this;
+    }
+
+    /**
      * Sets a command that runs the JVM at the next start, for example a shell that sets a limit before {@code exec
      * "$@"}. It must replace itself by the JVM, or signals will not reach it.
      *
@@ -83,9 +96,11 @@ public final class JvmNode {
         }
         runs++;
         // Other options may not go together with an archive, and whoever sets them may measure what it changes.
-        boolean shares = cluster.isSmall() && options.stream().noneMatch(option -> option.startsWith("-X"));
-        List<String> classes =
-                shares ? SharedClasses.OF_CHILDREN.options() : List.of("-cp", System.getProperty("java.class.path"));
+        boolean shares =
+                classPath == null && cluster.isSmall() && options.stream().noneMatch(option -> option.startsWith("-X"));
+        List<String> classes = shares
+                ? SharedClasses.OF_CHILDREN.options()
+                : List.of("-cp", Objects.requireNonNullElse(classPath, System.getProperty("java.class.path")));
         List<String> command = new ArrayList<>(launcher);
         command.addAll(cluster.java());
         command.addAll(options);

@@ -74,5 +74,9 @@ public enum Fault {
     /**
      * No fault: there is room for few sessions, or for few replies, so that groups forget who asked and what they said.
      */
-    FEW_SESSIONS
+    FEW_SESSIONS,
+    /** No fault: nodes are restarted with builds that allow a higher or a lower feature level, until all allow it. */
+    UPGRADE,
+    /** No fault: snapshots pause folding, as they do for a state that holds mutable collections. */
+    MUTABLE_STATE
 }

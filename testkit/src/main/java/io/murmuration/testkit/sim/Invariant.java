@@ -41,6 +41,9 @@ enum Invariant {
     OWN_GROUP("A group takes nothing of another one for its own: no message, no record, no command (architecture)."),
     NEIGHBOURS_LIVE("A replica that stops leaves the other groups of its node alone (architecture)."),
     WAKES("Nobody dozes on while a replica that it relies on has ended (many groups)."),
+    FEATURE_LEVEL("A feature level is activated only while all members allow it, never falls, and precedes its use."),
+    ENCODING("Every command, reply and state is the same after it was encoded and decoded."),
+    STILL_STATE("Nothing is folded into a mutable state while its snapshot is being encoded."),
     LAW("What the user said of every state is true of every state."),
     LIVENESS("When faults end, a leader is elected, every open call ends, and all replicas become equal (§5.6).");
 

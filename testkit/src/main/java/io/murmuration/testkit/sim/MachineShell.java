@@ -50,6 +50,10 @@ final class MachineShell implements Port {
             core.snapshotLost();
         } else if (message instanceof TakeEnded m) {
             perform(core.snapshotEnded(m.index(), m.ok()));
+        } else if (message instanceof Message.NeedsPause m) {
+            perform(core.snapshotNeedsPause(m.index()));
+        } else if (message instanceof Message.Resume m) {
+            perform(core.snapshotEncoded(m.index()));
         } else if (message instanceof Restore m && !started) {
             // Whoever has a state restored was told of its neighbours after the Machine was: it never is the first.
             early.add(m);
@@ -111,13 +115,21 @@ final class MachineShell implements Port {
 
     @Override
     public void replyLost(long index, String command, Throwable cause) {
-        throw new AssertionError("The codec of the simulation takes every reply.", cause);
+        throw cause instanceof Violation violation
+                ? violation
+                : Invariant.ENCODING.violatedBy("The reply to " + command + " is lost: " + cause);
     }
 
     @Override
     public void take(Image<?> image) {
         node.world().witness().taken(node, image);
         node.post(Actor.MACHINE, Actor.SNAPSHOTS, new Effect.Take(image));
+    }
+
+    @Override
+    public void takePaused(Image<?> image) {
+        node.world().witness().taken(node, image);
+        node.post(Actor.MACHINE, Actor.SNAPSHOTS, new Effect.TakePaused(image));
     }
 
     @Override

@@ -143,4 +143,10 @@ sealed interface Message {
 
     /** Half an election time-out has passed and the group is not founded. */
     record AskAgain() implements Message {}
+
+    /** The state of the snapshot at this index is mutable. */
+    record NeedsPause(long index) implements Message {}
+
+    /** The paused snapshot at this index is encoded. */
+    record Resume(long index) implements Message {}
 }

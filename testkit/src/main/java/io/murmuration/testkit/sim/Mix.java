@@ -18,6 +18,7 @@ final class Mix {
 
     private static final double ORDERED = 0.4;
     private static final double FORGETFUL = 0.2;
+    private static final double LATER = 0.25;
     /** Whoever names so few kinds of fault wants to see most of them at once. */
     private static final int FEW = 5;
 
@@ -101,6 +102,16 @@ final class Mix {
             faults.add(Fault.FEW_SESSIONS);
         }
         limits = has(Fault.FEW_SESSIONS) ? forgetful(wide, nodes, random) : wide;
+    }
+
+    /** Draws from a stream of its own, so that the rest of a seed's run is the same with and without these. */
+    void drawLater(Set<Fault> allowed, SimRandom random) {
+        boolean few = allowed.size() <= FEW;
+        for (Fault fault : List.of(Fault.UPGRADE, Fault.MUTABLE_STATE)) {
+            if (random.chance(few ? NAMED : LATER) && allowed.contains(fault) && (few || !faults.isEmpty())) {
+                faults.add(fault);
+            }
+        }
     }
 
     /** Each node has room for a session of its own once there is peace. */

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.Sessions;
 import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Order;
 import java.util.Comparator;
@@ -50,6 +51,14 @@ final class Recovery {
         await(() -> members().outgoing().isEmpty(), "a change of members is not finished");
         if (world.mix().has(Fault.CHANGE_MEMBERS)) {
             replaceLost();
+        }
+        if (world.mix().has(Fault.UPGRADE)) {
+            // A member whose disk is lost never confirms, so it holds the level back until it is replaced.
+            await(
+                    () -> members().featureLevel() == FeatureLevel.LATEST
+                            || able().size() < members().everyone().count(),
+                    "the feature level is not activated");
+            group.group().codec().simulate(false, world.mix().has(Fault.MUTABLE_STATE));
         }
         group.callers().close();
         await(() -> group.callers().open() == 0, "calls are still open");
@@ -185,6 +194,7 @@ final class Recovery {
         for (SimNode node : able()) {
             Machine<?> own = Objects.requireNonNull(node.machine());
             first = first == null ? own : first;
+            group.group().codec().requireSnapshot(own.state());
             requireEqual(node, "state", own.state(), first.state());
             requireEqual(node, "time", own.time(), first.time());
             requireEqual(node, "hash of outcomes", own.chain(), first.chain());

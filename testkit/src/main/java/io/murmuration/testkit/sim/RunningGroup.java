@@ -128,6 +128,11 @@ final class RunningGroup implements World {
     }
 
     @Override
+    public int featureLevel(SimNode node) {
+        return world.upgrades().levelOf(node);
+    }
+
+    @Override
     public ElectionSettings election(SimNode node, Duration timeout) {
         return world.leadership().settings(node, timeout, world.mix().driftPpm);
     }

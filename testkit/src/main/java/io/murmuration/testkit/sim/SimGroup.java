@@ -1,8 +1,10 @@
 package io.murmuration.testkit.sim;
 
+import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all nodes of a simulated group share.
@@ -27,7 +29,17 @@ record SimGroup(
     static final String NAME = "simulated";
 
     static SimGroup of(List<String> names, StateMachine<?> machine, Duration electionTimeout, List<Law> laws) {
-        return new SimGroup(NAME, names, names, machine, new SimCodec(), electionTimeout, laws);
+        return of(names, machine, null, electionTimeout, laws);
+    }
+
+    /** @param production checks every command, reply and state, unless it is null */
+    static SimGroup of(
+            List<String> names,
+            StateMachine<?> machine,
+            @Nullable Codec production,
+            Duration electionTimeout,
+            List<Law> laws) {
+        return new SimGroup(NAME, names, names, machine, new SimCodec(production), electionTimeout, laws);
     }
 
     SimGroup named(String other) {

@@ -5,6 +5,7 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.founding.Founding;
+import io.murmuration.core.log.Capabilities;
 import io.murmuration.core.log.Effect;
 import io.murmuration.core.log.LogSettings;
 import io.murmuration.core.log.ReplicatedLog;
@@ -28,6 +29,7 @@ import io.murmuration.machine.StateMachine;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -229,7 +231,14 @@ final class SimReplica implements Founding.Port {
                 group.electionTimeout(),
                 limits.logBytesMax(),
                 limits.tailBytesMax(),
-                node.world().replacesLost());
+                node.world().replacesLost(),
+                command -> true,
+                Set.of(),
+                new Capabilities(
+                        node.world().featureLevel(node),
+                        Set.of(),
+                        group.codec()::featureLevel,
+                        group.codec()::partsOf));
         ReplicatedLog core = new ReplicatedLog(peer, settings, found);
         log = new LogShell(node, core);
         node.letIn();

@@ -107,6 +107,7 @@ final class Simulate implements Callable<Integer> {
     private SimulatedCluster<?> cluster() {
         try {
             SimulatedCluster<?> cluster = SimulatedCluster.of(Registers.machine())
+                    .withoutEncoding()
                     .nodes(nodes)
                     .callers(callers)
                     .lasting(Duration.ofSeconds(seconds))

@@ -1,6 +1,8 @@
 package io.murmuration.testkit.sim;
 
+import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.ProductionCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A value: each method that changes something returns a copy. {@link #run} may be called by many threads at once. A
  * run of a seed is the same in every process. The machine must be deterministic, as always: a fold that reads a clock
  * is found out here. Its replies need an {@code equals} and a {@code hashCode} that compare contents, as records have.
+ * Every command, reply and snapshot must survive the {@link ProductionCodec}.
  *
  * @param <S> the type of the state; it needs an {@code equals} that compares contents
  * @since 0.1.0
@@ -47,6 +51,8 @@ public final class SimulatedCluster<S> {
     private List<Law> laws = List.of();
     private @Nullable Consumer<String> trace;
     private @Nullable Consumer<Call> calls;
+    /** Makes the codec that checks values; null for none. */
+    private @Nullable Supplier<Codec> codec;
 
     private SimulatedCluster(StateMachine<S> machine) {
         this.machine = machine;
@@ -64,6 +70,7 @@ public final class SimulatedCluster<S> {
         copy.laws = laws;
         copy.trace = trace;
         copy.calls = calls;
+        copy.codec = codec;
         change.accept(copy);
         return copy;
     }
@@ -76,7 +83,28 @@ public final class SimulatedCluster<S> {
      * @return a cluster that has not run yet
      */
     public static <S> SimulatedCluster<S> of(StateMachine<S> machine) {
-        return new SimulatedCluster<>(machine);
+        SimulatedCluster<S> cluster = new SimulatedCluster<>(machine);
+        cluster.codec = () -> ProductionCodec.of(machine);
+        return cluster;
+    }
+
+    /**
+     * Checks values with another codec than the {@link ProductionCodec}.
+     *
+     * @param through what {@link io.murmuration.actor.UserCodec#forGroup} makes, for example
+     * @return the same cluster with that codec
+     */
+    public SimulatedCluster<S> encoding(Codec through) {
+        return changed(copy -> copy.codec = () -> through);
+    }
+
+    /**
+     * Encodes nothing. Runs are faster, and do not find a value that encoding would change.
+     *
+     * @return the same cluster without a codec
+     */
+    public SimulatedCluster<S> withoutEncoding() {
+        return changed(copy -> copy.codec = null);
     }
 
     /**
@@ -216,11 +244,12 @@ public final class SimulatedCluster<S> {
      * @param workload what callers ask for
      * @return what happened
      * @throws Violation if an invariant does not hold, or the group does not recover
+     * @throws IllegalArgumentException if a node would refuse the machine's types
      */
     public Report run(Workload workload) {
         List<String> names =
                 IntStream.rangeClosed(1, nodes).mapToObj(number -> "n" + number).toList();
-        SimGroup group = SimGroup.of(names, machine, electionTimeout, laws);
+        SimGroup group = SimGroup.of(names, machine, codec == null ? null : codec.get(), electionTimeout, laws);
         Trace lines = new Trace(trace);
         Simulation world = new Simulation(group, groups, faults, callers, workload, seed, lines);
         try {

@@ -30,6 +30,7 @@ final class Simulation {
     private final Disks disks;
     private final Stalls stalls;
     private final Lulls lulls;
+    private final Upgrades upgrades;
     private final Trace trace;
     private final SimRandom mailboxes;
     private final SimRandom drifts;
@@ -52,6 +53,9 @@ final class Simulation {
         this.mix = new Mix(leadership.others(allowed), named.names().size(), timeout, root.split());
         this.among = new GroupMix(wanted, timeout, mix.faults.isEmpty(), new SimRandom(~seed + 3));
         mix.faults.addAll(leadership.faults);
+        SimRandom upgrading = new SimRandom(~seed + 5);
+        mix.drawLater(leadership.others(allowed), upgrading);
+        this.upgrades = new Upgrades(this, named.names().size(), upgrading);
         SimGroup first = named.foundedBy(mix.founders(named.names().size(), new SimRandom(~seed)));
         int nodes = first.names().size();
         this.network = new Network(nodes, among.count, mix, root.split(), new SimRandom(seed ^ 0x57415953));
@@ -98,12 +102,14 @@ final class Simulation {
             startLater(node, drifts.around(mix.timeout));
         }
         group().codec().weigh(mix.weight);
+        group().codec().simulate(mix.has(Fault.UPGRADE), mix.has(Fault.MUTABLE_STATE));
         groups.get(0).callers().begin();
         chaos.begin();
         groups.get(0).operators().begin();
         groups.subList(1, groups.size()).forEach(RunningGroup::begin);
         stalls.begin();
         lulls.begin();
+        upgrades.begin();
         goOnUntil(nanos);
         Recovery.demand(this);
     }
@@ -323,6 +329,7 @@ final class Simulation {
         network.calm();
         stalls.calm();
         lulls.calm();
+        upgrades.calm();
         replicas.forEach(replica -> replica.disk().full(false));
         nodes().stream().filter(node -> !node.up()).forEach(node -> node.host().start());
     }
@@ -376,6 +383,10 @@ final class Simulation {
 
     Lulls lulls() {
         return lulls;
+    }
+
+    Upgrades upgrades() {
+        return upgrades;
     }
 
     Network network() {

@@ -1,7 +1,9 @@
 package io.murmuration.testkit.sim;
 
 import io.murmuration.core.apply.Effect.Take;
+import io.murmuration.core.apply.Effect.TakePaused;
 import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.Machine;
 import io.murmuration.core.log.Effect.Covered;
 import io.murmuration.core.log.Effect.Fetch;
 import io.murmuration.core.log.Effect.TakeSnapshot;
@@ -35,6 +37,8 @@ final class SnapshotsShell implements Port {
             perform(core.receive(wire.from(), (SnapshotRpc) wire.body(), now));
         } else if (message instanceof Take m) {
             perform(core.taken(m.image(), m.image().last()));
+        } else if (message instanceof TakePaused m) {
+            perform(core.taken(m, m.image().last()));
         } else if (message instanceof Message.Encoded m) {
             perform(core.encoded(m.last(), m.bytes(), m.bytes().checksum()));
         } else if (message instanceof Message.Saved m) {
@@ -96,11 +100,32 @@ final class SnapshotsShell implements Port {
 
     @Override
     public void encode(Effect.Encode effect) {
-        Image<?> image = (Image<?>) effect.image();
-        aside(
-                "has encoded a snapshot",
-                () -> new Message.Encoded(
-                        effect.last(), codec.encode(image.encoded(group, codec, Limits.SNAPSHOT_BYTES_MAX))));
+        long index = effect.last().index();
+        if (effect.image() instanceof TakePaused paused) {
+            requireStill(index);
+            node.post(Actor.SNAPSHOTS, Actor.SNAPSHOTS, encoded(paused.image()));
+            node.post(Actor.SNAPSHOTS, Actor.MACHINE, new Message.Resume(index));
+        } else if (effect.image() instanceof Image<?> image && codec.isImmutable(image.state())) {
+            aside("has encoded a snapshot", () -> encoded(image));
+        } else {
+            node.post(Actor.SNAPSHOTS, Actor.MACHINE, new Message.NeedsPause(index));
+        }
+    }
+
+    private Message encoded(Image<?> image) {
+        return new Message.Encoded(
+                image.last(),
+                codec.encode(
+                        image.verified(group, codec, Limits.SNAPSHOT_BYTES_MAX).encoded()));
+    }
+
+    /** A Machine that has installed another node's snapshot meanwhile no longer folds into this state. */
+    private void requireStill(long index) {
+        Machine<?> machine = node.machine();
+        if (machine != null && machine.isPaused() && machine.applied().index() != index) {
+            throw Invariant.STILL_STATE.violatedBy(node.name() + " has applied " + machine.applied()
+                    + " before its snapshot at " + index + " was encoded.");
+        }
     }
 
     @Override

@@ -28,6 +28,7 @@ final class Watch implements Witness {
     private final @Nullable LeadershipWatch leadership;
     private final Hearsay hearsay = new Hearsay();
     private final Sleepers sleepers;
+    private final ActivationChecker activations;
 
     Watch(SimGroup group, Sleepers sleepers, Calls callers, Consumer<SimCall> orders) {
         this(group, sleepers, callers, orders, null);
@@ -48,6 +49,7 @@ final class Watch implements Witness {
         this.logs = new Logs(group, elections, configurations);
         this.outcomes = new Outcomes(group, callers);
         this.sleepers = sleepers;
+        this.activations = new ActivationChecker(group, configurations);
     }
 
     /** The highest index that any node knows to be committed. */
@@ -76,6 +78,7 @@ final class Watch implements Witness {
     @Override
     public void says(SimNode node, String other, LogRpc message) {
         logs.says(node, message);
+        activations.says(node, message);
     }
 
     @Override
@@ -112,6 +115,7 @@ final class Watch implements Witness {
     @Override
     public void writes(SimNode node, StoreRecord record) {
         logs.writes(node, record);
+        activations.writes(node, record);
     }
 
     @Override
@@ -150,6 +154,7 @@ final class Watch implements Witness {
     @Override
     public void committed(SimNode node, List<Entry> entries) {
         logs.committed(node, entries);
+        activations.committed(entries);
     }
 
     @Override
@@ -199,6 +204,7 @@ final class Watch implements Witness {
         sleepers.stepped(node);
         outcomes.stepped();
         logs.stepped(node);
+        activations.stepped(node);
         configurations.stepped(node);
     }
 }

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim;
 
 import io.murmuration.core.election.ElectionSettings;
+import io.murmuration.core.model.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
 
@@ -55,6 +56,11 @@ interface World {
     /** Whether leaders replace members that have lost their disks by themselves. */
     default boolean replacesLost() {
         return false;
+    }
+
+    /** The highest feature level that a node's current process allows. */
+    default int featureLevel(SimNode node) {
+        return FeatureLevel.BASE;
     }
 
     /** How a node's Election is set. */

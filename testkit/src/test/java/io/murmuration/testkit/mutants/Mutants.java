@@ -40,6 +40,8 @@ final class Mutants {
         all.addAll(GroupMutants.among());
         all.addAll(DozeMutants.dozing());
         all.addAll(DepartureMutants.gone());
+        all.addAll(UpgradeMutants.activation());
+        all.addAll(UpgradeMutants.pausing());
         return all;
     }
 }

@@ -36,6 +36,7 @@ public final class SimulatorTrial implements Trial {
     public @Nullable Finding run(long seed) {
         try {
             SimulatedCluster.of(Chain.machine())
+                    .withoutEncoding()
                     .seed(seed)
                     .faults(faults)
                     .callers(6)

@@ -38,7 +38,8 @@ final class SeedSearchTest {
 
     @Test
     void holdsInWorldsOfSeveralGroups() throws InterruptedException {
-        Seeds run = new Seeds(SimulatedCluster.of(Registers.machine()).groups(4), Registers::next, processors());
+        Seeds run = new Seeds(
+                SimulatedCluster.of(Registers.machine()).withoutEncoding().groups(4), Registers::next, processors());
 
         // At least 50, however few are asked for: what is looked for below is rare.
         Seeds.Sum sum = run.run(1, Math.max(50, SEEDS / 40));
@@ -51,7 +52,8 @@ final class SeedSearchTest {
     }
 
     private static void searchMixedWorlds(long first, long last) throws InterruptedException {
-        Seeds run = new Seeds(SimulatedCluster.of(Registers.machine()), Registers::next, processors());
+        Seeds run =
+                new Seeds(SimulatedCluster.of(Registers.machine()).withoutEncoding(), Registers::next, processors());
         long seeds = last - first + 1;
 
         Seeds.Sum sum = run.run(first, last);
@@ -68,7 +70,10 @@ final class SeedSearchTest {
 
     private static void searchOtherSizes(long first, long last) throws InterruptedException {
         for (int nodes : List.of(1, 2, 3, 7)) {
-            Seeds run = new Seeds(SimulatedCluster.of(Registers.machine()).nodes(nodes), Registers::next, processors());
+            Seeds run = new Seeds(
+                    SimulatedCluster.of(Registers.machine()).withoutEncoding().nodes(nodes),
+                    Registers::next,
+                    processors());
 
             run.run(first, last);
 

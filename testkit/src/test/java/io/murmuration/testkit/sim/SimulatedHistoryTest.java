@@ -91,6 +91,7 @@ final class SimulatedHistoryTest {
             long seed = number;
             Recorded recorded = new Recorded();
             SimulatedCluster.of(Registers.machine())
+                    .withoutEncoding()
                     .seed(seed)
                     .groups(seed % 4 == 0 ? 2 : 1)
                     .lasting(Duration.ofSeconds(4))
@@ -134,6 +135,7 @@ final class SimulatedHistoryTest {
     void isFoundOutIfOneReadIsOld() {
         Recorded recorded = new Recorded();
         SimulatedCluster.of(Registers.machine())
+                .withoutEncoding()
                 .faults()
                 .groups(1)
                 .seed(3)

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Timeout;
 final class SimulationTest {
     @Test
     void groupsDozeWhereNothingGoesOnAndNeverWhereThereIsOneOnly() {
-        SimulatedCluster<?> cluster = SimulatedCluster.of(Registers.machine()).faults();
+        SimulatedCluster<?> cluster =
+                SimulatedCluster.of(Registers.machine()).withoutEncoding().faults();
         long dozes = 0;
 
         for (long seed = 1; seed <= 10; seed++) {
@@ -42,6 +43,7 @@ final class SimulationTest {
         Set<String> answered = new TreeSet<>();
 
         Report report = SimulatedCluster.of(Registers.machine())
+                .withoutEncoding()
                 .faults()
                 .groups(3)
                 .calls(call -> {
@@ -61,6 +63,7 @@ final class SimulationTest {
         List<String> lines = new ArrayList<>();
 
         SimulatedCluster.of(Registers.machine())
+                .withoutEncoding()
                 .faults()
                 .groups(4)
                 .seed(9)
@@ -76,6 +79,7 @@ final class SimulationTest {
     void answersEveryCallInAQuietWorld() {
         for (long seed = 1; seed <= 20; seed++) {
             Report report = SimulatedCluster.of(Registers.machine())
+                    .withoutEncoding()
                     .faults()
                     .groups(1)
                     .seed(seed)
@@ -90,7 +94,8 @@ final class SimulationTest {
 
     @Test
     void strikesAsOftenWithALongElectionTimeout() {
-        SimulatedCluster<?> cluster = SimulatedCluster.of(Registers.machine()).groups(1);
+        SimulatedCluster<?> cluster =
+                SimulatedCluster.of(Registers.machine()).withoutEncoding().groups(1);
         long usual = 0;
         long patient = 0;
 
@@ -111,14 +116,19 @@ final class SimulationTest {
         List<String> again = new ArrayList<>();
 
         Report first = SimulatedCluster.of(Registers.machine())
+                .withoutEncoding()
                 .seed(7)
                 .trace(once::add)
                 .run(Registers::next);
         Report second = SimulatedCluster.of(Registers.machine())
+                .withoutEncoding()
                 .seed(7)
                 .trace(again::add)
                 .run(Registers::next);
-        Report silent = SimulatedCluster.of(Registers.machine()).seed(7).run(Registers::next);
+        Report silent = SimulatedCluster.of(Registers.machine())
+                .withoutEncoding()
+                .seed(7)
+                .run(Registers::next);
 
         assertThat(again).isEqualTo(once).hasSizeGreaterThan(1_000);
         assertThat(second).isEqualTo(first).isEqualTo(silent);
@@ -151,7 +161,7 @@ final class SimulationTest {
                             state.keySet().stream().findFirst().orElse(""));
                 })
                 .covering(Name.class);
-        SimulatedCluster<?> cluster = SimulatedCluster.of(byOrder);
+        SimulatedCluster<?> cluster = SimulatedCluster.of(byOrder).withoutEncoding();
 
         assertThatThrownBy(() -> {
                     for (long seed = 1; seed <= 20; seed++) {
@@ -218,7 +228,10 @@ final class SimulationTest {
                 })
                 .covering(Count.class);
 
-        assertThatThrownBy(() -> SimulatedCluster.of(inPlace).faults().run((random, caller) -> new Count(caller)))
+        assertThatThrownBy(() -> SimulatedCluster.of(inPlace)
+                        .withoutEncoding()
+                        .faults()
+                        .run((random, caller) -> new Count(caller)))
                 .isInstanceOfSatisfying(
                         Violation.class,
                         violation -> assertThat(violation.invariant()).isEqualTo("STATE_IS_A_VALUE"))
@@ -227,7 +240,8 @@ final class SimulationTest {
 
     @Test
     void blamesAWorkloadThatThrowsOrReturnsNothing() {
-        SimulatedCluster<?> cluster = SimulatedCluster.of(Registers.machine()).faults();
+        SimulatedCluster<?> cluster =
+                SimulatedCluster.of(Registers.machine()).withoutEncoding().faults();
 
         assertThatThrownBy(() -> cluster.run((random, caller) -> {
                     throw new ArithmeticException("planted");
@@ -265,6 +279,7 @@ final class SimulationTest {
     @Test
     void findsAStateThatTheUserForbids() {
         assertThatThrownBy(() -> SimulatedCluster.of(Registers.machine())
+                        .withoutEncoding()
                         .always(
                                 "no register is above 100",
                                 state -> state.values().stream().allMatch(v -> v <= 100))
@@ -279,7 +294,7 @@ final class SimulationTest {
     void tellsOfCallsThatWereOpenWhenAViolationEndedTheRun() {
         List<Call> calls = new ArrayList<>();
         SimulatedCluster<?> cluster =
-                SimulatedCluster.of(Registers.machine()).always("nothing is ever set", Map::isEmpty);
+                SimulatedCluster.of(Registers.machine()).withoutEncoding().always("nothing is ever set", Map::isEmpty);
 
         assertThatThrownBy(() -> cluster.calls(calls::add).run(Registers::next)).isInstanceOf(Violation.class);
 
@@ -293,6 +308,7 @@ final class SimulationTest {
     @Test
     void takesALawThatAsserts() {
         assertThatThrownBy(() -> SimulatedCluster.of(Registers.machine())
+                        .withoutEncoding()
                         .always("no register is above 100", state -> {
                             assertThat(state.values()).allMatch(value -> value <= 100);
                             return true;
@@ -317,7 +333,7 @@ final class SimulationTest {
 
     @Test
     void refusesSizesThatMakeNoSense() {
-        SimulatedCluster<?> cluster = SimulatedCluster.of(Registers.machine());
+        SimulatedCluster<?> cluster = SimulatedCluster.of(Registers.machine()).withoutEncoding();
 
         assertThatThrownBy(() -> cluster.nodes(0)).hasMessageContaining("1 to 9 nodes, not 0");
         assertThatThrownBy(() -> cluster.groups(9)).hasMessageContaining("1 to 8 groups, not 9");

@@ -1,0 +1,105 @@
+package io.murmuration.testkit;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigResolveOptions;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import io.murmuration.Group;
+import io.murmuration.actor.UserCodec;
+import io.murmuration.core.model.Codec;
+import io.murmuration.machine.StateMachine;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The codec that a group has in production, for tests. It uses the serializers and Jackson modules of the
+ * {@code application.conf} on the class path, through one local ActorSystem of daemon threads that all tests share.
+ *
+ * @since 0.1.0
+ */
+public final class ProductionCodec {
+
+    private static final String SERIALIZATION_ONLY = """
+            pekko {
+              actor.provider = local
+              extensions = []
+              library-extensions = []
+              loglevel = OFF
+              stdout-loglevel = OFF
+              daemonic = on
+              jvm-shutdown-hooks = off
+              coordinated-shutdown.run-by-jvm-shutdown-hook = off
+            }
+            """;
+
+    private static @Nullable ActorSystem<Void> system;
+
+    private ProductionCodec() {}
+
+    /**
+     * The codec of a machine.
+     *
+     * @param machine the machine
+     * @return what a node would use for it
+     * @throws IllegalArgumentException if a node would refuse to start the machine
+     */
+    public static Codec of(StateMachine<?> machine) {
+        try {
+            return UserCodec.forGroup(system(), Group.of("test", machine));
+        } catch (IllegalArgumentException refused) {
+            throw new IllegalArgumentException(
+                    refused.getMessage()
+                            + " A test can name another codec with encoding(...), or none with withoutEncoding().",
+                    refused);
+        }
+    }
+
+    private static synchronized ActorSystem<Void> system() {
+        if (system == null) {
+            Config config = ConfigFactory.parseString(SERIALIZATION_ONLY).withFallback(serializationSettings());
+            system = ActorSystem.create(Behaviors.empty(), "murmuration-testkit", config);
+        }
+        return system;
+    }
+
+    /** The rest of an application's file may refer to variables that only a deployment sets. */
+    private static Config serializationSettings() {
+        Config all = ConfigFactory.defaultOverrides()
+                .withFallback(ConfigFactory.defaultApplication())
+                .withFallback(ConfigFactory.defaultReferenceUnresolved())
+                .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+        Config settings = ConfigFactory.defaultReference();
+        for (Map.Entry<String, ConfigValue> section : all.root().entrySet()) {
+            settings = withResolved(settings, List.of(section.getKey()), section.getValue());
+        }
+        return settings;
+    }
+
+    private static Config withResolved(Config settings, List<String> path, ConfigValue value) {
+        if (value.atKey("value").isResolved()) {
+            return settings.withValue(ConfigUtil.joinPath(path), value);
+        }
+        Config result = settings;
+        if (value instanceof ConfigObject object) {
+            try {
+                for (Map.Entry<String, ConfigValue> child : object.entrySet()) {
+                    result = withResolved(
+                            result,
+                            Stream.concat(path.stream(), Stream.of(child.getKey()))
+                                    .toList(),
+                            child.getValue());
+                }
+            } catch (ConfigException.NotResolved unknownKeys) {
+                return settings;
+            }
+        }
+        return result;
+    }
+}

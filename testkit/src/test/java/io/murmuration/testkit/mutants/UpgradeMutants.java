@@ -1,0 +1,66 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in the activation of feature levels, and in snapshots of mutable states. */
+final class UpgradeMutants {
+
+    private static final String ACTIVATION = "core/log/Activation.java";
+    private static final String MACHINE = "core/apply/Machine.java";
+    private static final String[] UPGRADES = {"UPGRADE", "LOSS", "DOUBLE", "CHANGE_MEMBERS"};
+
+    private UpgradeMutants() {}
+
+    static List<Mutant> activation() {
+        return List.of(
+                Mutant.of(
+                                "activates without confirmation",
+                                "feature levels",
+                                "a member that was rolled back is locked out")
+                        .patch(
+                                ACTIVATION,
+                                "int level = lowest(confirmed, FeatureLevel.BASE);",
+                                "int level = lowest(announced, FeatureLevel.BASE);")
+                        .inWorldsWith(UPGRADES)
+                        .caughtBy("FEATURE_LEVEL"),
+                Mutant.of("activates without learners", "feature levels", "a learner on an older build is locked out")
+                        .patch(
+                                ACTIVATION,
+                                ".filter(peer -> !peer.equals(state.self()))",
+                                ".filter(peer -> !peer.equals(state.self()) && state.members().votes(peer))")
+                        .caughtByUnitTest("io.murmuration.core.log.ActivationTest#waitsForLearnersToo"),
+                Mutant.of("a late confirmation counts", "feature levels", "a member that was rolled back is locked out")
+                        .patch(ACTIVATION, "if (answer.sequence() == round) {", "if (answer.sequence() <= round) {")
+                        .caughtByUnitTest(
+                                "io.murmuration.core.log.ActivationTest#ignoresAConfirmationOfAnEarlierRound"),
+                Mutant.of(
+                                "logs ahead of the level",
+                                "feature levels",
+                                "an older build meets a command that it cannot read")
+                        .patch("core/log/Leader.java", "if (!isActive(command) || ", "if (")
+                        .inWorldsWith(UPGRADES)
+                        .caughtBy("FEATURE_LEVEL"),
+                Mutant.of(
+                                "a change of members drops the level",
+                                "feature levels",
+                                "an activated group is opened to older builds")
+                        .patch(
+                                "core/model/Members.java",
+                                "new Members(voting, leaving, learning, orders, featureLevel)",
+                                "new Members(voting, leaving, learning, orders)")
+                        .inWorldsWith(UPGRADES)
+                        .caughtBy("FEATURE_LEVEL"));
+    }
+
+    static List<Mutant> pausing() {
+        return List.of(
+                Mutant.of("folds while paused", "mutable states", "a snapshot holds commands that follow its index")
+                        .patch(MACHINE, "        if (isPaused()) {", "        if (isPaused() && backlog.isEmpty()) {")
+                        .inWorldsWith("MUTABLE_STATE", "SLOW_MAILBOX")
+                        .caughtBy("STILL_STATE"),
+                Mutant.of("never resumes", "mutable states", "a replica stops applying after a snapshot")
+                        .patch(MACHINE, "if (index != pausedAt) {", "if (index != pausedAt || isPaused()) {")
+                        .inWorldsWith("MUTABLE_STATE", "SLOW_MAILBOX")
+                        .caughtBy("LIVENESS"));
+    }
+}
