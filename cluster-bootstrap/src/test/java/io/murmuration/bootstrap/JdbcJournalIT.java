@@ -110,6 +110,7 @@ final class JdbcJournalIT {
             Product h2 = new H2(cluster);
             start(h2);
             killsLoseNothing();
+            SnapshotStoresIT.reseedsCompactsAndRestarts(nodes, List.of(nodes.get(2)));
             keepsLittle(h2);
         });
     }
@@ -131,6 +132,7 @@ final class JdbcJournalIT {
                 start(postgres);
                 aDatabaseThatEndsItsConnectionsStopsNobodyForLong(statement);
                 killsLoseNothing();
+                SnapshotStoresIT.reseedsCompactsAndRestarts(nodes, List.of(nodes.get(2)));
                 keepsLittle(postgres);
             }
         });
