@@ -1,7 +1,5 @@
 package io.murmuration.core.snapshot;
 
-import io.murmuration.core.client.Failure;
-
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.EntryId;
