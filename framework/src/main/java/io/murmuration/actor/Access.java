@@ -1,6 +1,8 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.model.FeatureLevel;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -9,5 +11,12 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param gateway the Gateway
  * @param stopped completed with the reason, a sentence, when it has stopped and all that it had read has been failed:
  *     nobody reads what is still in its mailbox then. On its thread
+ * @param featureLevel the level that this node knows to be active in the group
  */
-record Access(ActorRef<GatewayMessage> gateway, CompletionStage<String> stopped) {}
+record Access(ActorRef<GatewayMessage> gateway, CompletionStage<String> stopped, IntSupplier featureLevel) {
+
+    /** For a node without a replica, which is not told the level. */
+    Access(ActorRef<GatewayMessage> gateway, CompletionStage<String> stopped) {
+        this(gateway, stopped, () -> FeatureLevel.BASE);
+    }
+}

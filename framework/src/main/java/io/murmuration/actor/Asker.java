@@ -6,6 +6,7 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Encodings;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +29,6 @@ final class Asker {
     /** No deadline lies further ahead: times of the monotonic clock are compared by difference. */
     private static final Duration FAR = Duration.ofDays(365);
 
-    /** After a refusal of the tagged encoding, it is not tried for this long where the base encoding will do. */
-    private static final Duration BASE_ENCODING_FOR = Duration.ofSeconds(10);
-
     private final String group;
     private final Inbox inbox;
     private final Set<Class<?>> commands;
@@ -37,8 +36,7 @@ final class Asker {
     private final GroupSettings settings;
     private final Executor elsewhere;
     private volatile @Nullable String stopped;
-    /** Until when commands are sent without trying the tagged encoding first, on the monotonic clock. */
-    private volatile long baseUntil = System.nanoTime();
+    private final IntSupplier featureLevel;
 
     /**
      * Begins.
@@ -63,6 +61,7 @@ final class Asker {
         this.codec = codec;
         this.settings = settings;
         this.elsewhere = elsewhere;
+        this.featureLevel = access.featureLevel();
         access.stopped().thenAccept(this::onStop);
     }
 
@@ -85,36 +84,29 @@ final class Asker {
             return refused(new NotAppliedException.Unsupported(
                     "Command " + name(type) + " cannot be logged: " + unencodable.getMessage()));
         }
+        // Chosen before it is sent: a second attempt in another encoding would overtake later commands.
         Encoded base = encodings.base();
-        if (!encodings.needsFeatureLevel() || (base != null && now - baseUntil < 0)) {
-            return propose(Objects.requireNonNull(base), now, now + nanos);
+        if (featureLevel.getAsInt() >= FeatureLevel.TAGGED_ENCODING) {
+            return propose(encodings.exact(), now, now + nanos);
+        }
+        if (base != null) {
+            return propose(base, now, now + nanos);
         }
         // Not exceptionallyCompose, which would wrap each failure in a CompletionException.
         CompletableFuture<R> result = new CompletableFuture<>();
         this.<R>propose(encodings.exact(), now, now + nanos).whenComplete((reply, failure) -> {
-            if (!(failure instanceof NotAppliedException.Unsupported)) {
-                complete(result, reply, failure);
-            } else if (base == null) {
-                result.completeExceptionally(
-                        new NotAppliedException.Unsupported(failure.getMessage() + " This value also needs"
-                                + " feature level 1, which is active once all members run this build and"
-                                + " none holds it back with"
-                                + " murmuration.feature-level-max. Without it: " + encodings.whyNoBase()));
+            if (failure == null) {
+                result.complete(reply);
+            } else if (failure instanceof NotAppliedException.Unsupported) {
+                result.completeExceptionally(new NotAppliedException.Unsupported(failure.getMessage()
+                        + " This value also needs feature level 1, which is active once all members run this build"
+                        + " and none holds it back with murmuration.feature-level-max. Without it: "
+                        + encodings.whyNoBase()));
             } else {
-                baseUntil = System.nanoTime() + BASE_ENCODING_FOR.toNanos();
-                this.<R>propose(base, now, now + nanos)
-                        .whenComplete((again, failed) -> complete(result, again, failed));
+                result.completeExceptionally(failure);
             }
         });
         return result;
-    }
-
-    private static <R> void complete(CompletableFuture<R> result, R reply, @Nullable Throwable failure) {
-        if (failure == null) {
-            result.complete(reply);
-        } else {
-            result.completeExceptionally(failure);
-        }
     }
 
     private <R> CompletionStage<R> propose(Encoded command, long askedAt, long deadline) {
@@ -135,7 +127,9 @@ final class Asker {
         require(query != null, "The query is null; ask with a value.");
         Encoded encoded;
         try {
-            encoded = codec.encode(query);
+            // A member of an older build refuses a marked query, where it would misread an unmarked one with tags.
+            Encodings encodings = codec.encodeForLog(query);
+            encoded = Objects.requireNonNullElse(encodings.base(), encodings.exact());
         } catch (Codec.CodecException unencodable) {
             return refused(new NotAppliedException.Unsupported(
                     "Query " + name(query.getClass()) + " cannot be encoded: " + unencodable.getMessage()));

@@ -3,9 +3,13 @@ package io.murmuration.actor;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Encodes and verifies values with {@code murmuration-cbor}. */
 record CborEncoder(CborForm form, RoundTrip roundTrip) implements ValueEncoder {
@@ -13,8 +17,44 @@ record CborEncoder(CborForm form, RoundTrip roundTrip) implements ValueEncoder {
     private static final String UNENCODABLE = "cannot be encoded";
     private static final String UNDECODABLE = "can be encoded, but not decoded";
 
+    /** A user's own deserializer may understand the base encoding only. */
     @Override
     public Checked encode(Object value, boolean tagged) {
+        return orBase(tagged, mode -> encodeOnce(value, mode), result -> !Difference.isFinal(result.difference()));
+    }
+
+    @Override
+    public CheckedState encodeState(Object state, long bytesMax, boolean tagged) {
+        return orBase(
+                tagged,
+                mode -> encodeStateOnce(state, bytesMax, mode),
+                result -> result.difference() == null
+                        || result.difference().severity() == Difference.Severity.CLASS_ONLY);
+    }
+
+    /** The first good result, or else what the first attempt came to. */
+    private static <T> T orBase(boolean tagged, Function<Boolean, T> attempt, Predicate<T> good) {
+        T first;
+        try {
+            first = attempt.apply(tagged);
+        } catch (Codec.CodecException e) {
+            if (!tagged || ClassUtil.getRootCause(e) instanceof Blocks.TooLargeException) {
+                throw e;
+            }
+            return base(attempt, good).orElseThrow(() -> e);
+        }
+        return !tagged || good.test(first) ? first : base(attempt, good).orElse(first);
+    }
+
+    private static <T> Optional<T> base(Function<Boolean, T> attempt, Predicate<T> good) {
+        try {
+            return Optional.of(attempt.apply(false)).filter(good);
+        } catch (Codec.CodecException alsoFails) {
+            return Optional.empty();
+        }
+    }
+
+    private Checked encodeOnce(Object value, boolean tagged) {
         byte[] bytes = ValueEncoder.attempt(
                 value, UNENCODABLE, () -> form.write(value, tagged ? WriteMode.TAGGED : WriteMode.BASE));
         return ValueEncoder.attempt(value, UNDECODABLE, () -> {
@@ -26,8 +66,7 @@ record CborEncoder(CborForm form, RoundTrip roundTrip) implements ValueEncoder {
         });
     }
 
-    @Override
-    public CheckedState encodeState(Object state, long bytesMax, boolean tagged) {
+    private CheckedState encodeStateOnce(Object state, long bytesMax, boolean tagged) {
         Written written = ValueEncoder.attempt(state, UNENCODABLE, () -> {
             try {
                 return write(state, bytesMax, tagged ? WriteMode.TAGGED : WriteMode.BASE);

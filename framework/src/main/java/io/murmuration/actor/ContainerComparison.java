@@ -5,15 +5,18 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +24,11 @@ import org.jspecify.annotations.Nullable;
 /** The part of a {@link RoundTrip} that compares two collections or two maps. */
 final class ContainerComparison {
 
-    private static final int HASH_DEPTH = 4;
+    private static final int HASH_DEPTH = 8;
+
+    /** Libraries whose lists, sets and maps promise nothing beyond their interface and their order. */
+    private static final List<String> PLAIN_LIBRARIES =
+            List.of("org.pcollections.", "com.google.common.collect.", "kotlin.", "scala.");
 
     private final RoundTrip.Comparison elements;
 
@@ -101,15 +108,27 @@ final class ContainerComparison {
         return kind.equals(ContainerKind.LIST)
                 || kind.equals(ContainerKind.HASH_SET)
                 || kind.equals(ContainerKind.LINKED_SET)
+                || kind.equals(ContainerKind.HASH_MAP)
                 || kind.equals(ContainerKind.LINKED_MAP);
     }
 
     private static boolean hasOwnBehavior(Object container) {
         Class<?> type = container.getClass();
-        return container instanceof IdentityHashMap
-                || container instanceof WeakHashMap
-                || (extendsJdkContainer(type)
-                        && Stream.of(type.getDeclaredMethods()).anyMatch(method -> !method.isSynthetic()));
+        if (InstanceFields.isJdk(type)) {
+            boolean specialQueue = container instanceof Queue
+                    && ContainerKind.exactly(container) == null
+                    && !(container instanceof Deque || container instanceof ConcurrentLinkedQueue);
+            return specialQueue
+                    || container instanceof BlockingQueue
+                    || container instanceof IdentityHashMap
+                    || container instanceof WeakHashMap;
+        }
+        if (PLAIN_LIBRARIES.stream().anyMatch(type.getName()::startsWith)) {
+            return container instanceof Queue && ContainerKind.exactly(container) == null;
+        }
+        // A subclass without methods, as in double-brace initialization, behaves like its superclass.
+        return !InstanceFields.isJdk(type.getSuperclass())
+                || Stream.of(type.getDeclaredMethods()).anyMatch(method -> !method.isSynthetic());
     }
 
     /** A constructor that sorts with a lambda makes a new one each time. The order of the elements is compared too. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -51,6 +52,7 @@ record ContainerKind(int id, Class<?> type, Factory empty, Finisher finish) {
     static final ContainerKind TREE_SET = jdk(3, TreeSet.class, (order, element) -> new TreeSet<>(order));
     static final ContainerKind ENUM_SET = jdk(4, EnumSet.class, (order, element) -> enumSet(element));
     static final ContainerKind LINKED_MAP = jdk(9, LinkedHashMap.class, (order, key) -> new LinkedHashMap<>());
+    static final ContainerKind HASH_MAP = jdk(15, HashMap.class, (order, key) -> new HashMap<>());
     static final ContainerKind TREE_MAP = jdk(10, TreeMap.class, (order, key) -> new TreeMap<>(order));
     static final ContainerKind ENUM_MAP = jdk(11, EnumMap.class, (order, key) -> enumMap(key));
     static final ContainerKind ACCESS_ORDERED_MAP =
@@ -84,6 +86,10 @@ record ContainerKind(int id, Class<?> type, Factory empty, Finisher finish) {
         if (comparator == StockComparators.UNKNOWN) {
             // The comparator is lost, but the value's constructor may restore it. Verification decides.
             return (container instanceof Map ? LINKED_MAP : container instanceof Set ? LINKED_SET : LIST).tag();
+        }
+        if (HASH_MAP.equals(kind) && !((Map<?, ?>) container).isEmpty()) {
+            // The copy then iterates as the original does, and alike on every node.
+            return LINKED_MAP.tag();
         }
         if (kind != null) {
             return kind.tag() + comparator;
@@ -144,6 +150,7 @@ record ContainerKind(int id, Class<?> type, Factory empty, Finisher finish) {
                 TREE_MAP,
                 ENUM_MAP,
                 ACCESS_ORDERED_MAP,
+                HASH_MAP,
                 jdk(13, ConcurrentHashMap.class, (order, key) -> new ConcurrentHashMap<>()),
                 jdk(14, ConcurrentSkipListMap.class, (order, key) -> new ConcurrentSkipListMap<>(order))));
         try {

@@ -33,6 +33,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +131,12 @@ final class ContainerReader extends JsonDeserializer<Object> implements Contextu
         } else if (kind.equals(ContainerKind.ENUM_SET) && !kind.fits(declared)) {
             kind = ContainerKind.LINKED_SET;
         }
-        return kind != null && kind.fits(declared) ? kind : null;
+        if (kind != null && kind.fits(declared)) {
+            return kind;
+        }
+        // A sorted container whose type was changed to another sorted one keeps its comparator.
+        boolean sorts = declared.isTypeOrSubTypeOf(SortedMap.class) || declared.isTypeOrSubTypeOf(SortedSet.class);
+        return sorts && tag % ContainerKind.COMPARATOR_CODES != StockComparators.NONE ? fallback : null;
     }
 
     private Object readStandard(JsonDeserializer<Object> reader, JsonParser in, DeserializationContext context)

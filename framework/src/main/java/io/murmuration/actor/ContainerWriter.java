@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.ContainerSerializer;
@@ -28,6 +30,8 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
     private final transient JsonSerializer<Object> standard;
     private final JavaType type;
     private final boolean textKeys;
+    /** Writes the elements as their property declares them, if {@link #type} has lost that. Else null. */
+    private transient @Nullable JsonSerializer<Object> asDeclared;
 
     /** One entry of a map that is written as a list. The names are stored. */
     record Pair<K, V>(K k, V v) {
@@ -74,7 +78,7 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
         if (pairs) {
             writePairs((Map<?, ?>) value, out, provider);
         } else {
-            standard.serialize(value, out, provider);
+            (asDeclared != null ? asDeclared : standard).serialize(value, out, provider);
         }
     }
 
@@ -110,8 +114,27 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
             throws JsonMappingException {
         JsonSerializer<?> contextual = provider.handleSecondaryContextualization(standard, property);
         JsonSerialize custom = property == null ? null : property.getAnnotation(JsonSerialize.class);
-        boolean ownKeys = custom != null && custom.keyUsing() != JsonSerializer.None.class;
-        return new ContainerWriter(contextual, type, textKeys || ownKeys);
+        JsonDeserialize reader = property == null ? null : property.getAnnotation(JsonDeserialize.class);
+        boolean ownKeys = (custom != null && custom.keyUsing() != JsonSerializer.None.class)
+                || (reader != null && reader.keyUsing() != KeyDeserializer.None.class);
+        ContainerWriter writer = new ContainerWriter(contextual, type, textKeys || ownKeys);
+        if (property != null && hasLostElementType(property.getType())) {
+            JavaType declared = provider.getTypeFactory()
+                    .constructCollectionType(
+                            Collection.class, property.getType().getContentType());
+            writer.asDeclared = provider.findValueSerializer(declared, property) instanceof ContainerWriter found
+                    ? found.standard
+                    : null;
+        }
+        return writer;
+    }
+
+    /** The class of a view such as {@code map.values()} has no type parameters for Jackson to bind. */
+    private boolean hasLostElementType(JavaType declared) {
+        return type.isCollectionLikeType()
+                && type.getContentType().isJavaLangObject()
+                && declared.isCollectionLikeType()
+                && !declared.getContentType().getRawClass().isAssignableFrom(type.getRawClass());
     }
 
     @Override

@@ -106,7 +106,7 @@ final class GatewayReplica<S> implements Replica<S> {
     /** The reply belongs to the caller, as it does on any other node, so a mutable one is copied. */
     private Object unshared(Object reply) {
         try {
-            return codec.isImmutable(reply) ? reply : codec.copy(reply);
+            return codec.isShareable(reply) ? reply : codec.copy(reply);
         } catch (Codec.CodecException uncopyable) {
             if (!warnedOfSharing.getAndSet(true)) {
                 LOG.warn(

@@ -5,6 +5,7 @@ import io.murmuration.GroupSettings;
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.founding.Founding;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -48,6 +50,7 @@ final class GroupActor<S> {
     private final Notices notices;
 
     private final Backoff backoff = new Backoff();
+    private final AtomicInteger featureLevel = new AtomicInteger(FeatureLevel.BASE);
     /** Whether the next replica is not to trust what it holds, and takes another member's state. */
     private boolean anew;
 
@@ -86,7 +89,7 @@ final class GroupActor<S> {
             CompletableFuture<Access> started) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             GroupActor<S> actor = new GroupActor<>(context, timers, group, settings, codec, routes, doors);
-            started.complete(new Access(actor.gateway, actor.gatewayStopped));
+            started.complete(new Access(actor.gateway, actor.gatewayStopped, actor.featureLevel::get));
             return actor.begin();
         }));
     }
@@ -166,6 +169,10 @@ final class GroupActor<S> {
                     .onMessage(GroupMessage.Identify.class, asked -> perform(core.identify(asked.node())))
                     .onMessage(GroupMessage.Invite.class, asked -> perform(core.invite(asked.peer())))
                     .onMessage(GroupMessage.MembersAre.class, are -> outlook.membersAre(core, are.members()))
+                    .onMessage(GroupMessage.LevelIs.class, news -> {
+                        featureLevel.set(news.level());
+                        return Behaviors.same();
+                    })
                     .onMessage(StoreMessage.Failed.class, failed -> fail(failed.why(), failed.cause()))
                     .onMessage(GroupMessage.Stop.class, this::leave)
                     .onSignal(Terminated.class, this::ended)

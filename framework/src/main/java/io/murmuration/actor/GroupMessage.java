@@ -35,6 +35,13 @@ interface GroupMessage {
      */
     record MembersAre(Members members) implements GroupMessage {}
 
+    /**
+     * The feature level in the Log has changed.
+     *
+     * @param level the level
+     */
+    record LevelIs(int level) implements GroupMessage {}
+
     /** The pause after a failure is over. */
     record StartAnew() implements GroupMessage {}
 

@@ -2,9 +2,12 @@ package io.murmuration.actor;
 
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Verification;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,35 +22,61 @@ final class InitialStates {
     /** One for each mutable initial state that is in use and still reachable. */
     private static final List<Used> USED = new ArrayList<>();
 
-    /** {@code unmodified} is null if the state does not survive encoding, and so cannot be copied. */
+    /**
+     * @param unmodified its first contents; null if it cannot be encoded at all
+     * @param copyable whether those decode to the same value
+     */
     private record Used(
-            WeakReference<Object> state, @Nullable EncodedState unmodified) {}
+            WeakReference<Object> state, @Nullable EncodedState unmodified, boolean copyable) {}
 
     private InitialStates() {}
 
     /**
      * The state that a replica starts from. The first replica gets the object itself, because a copy may iterate its
      * hash collections in another order than the log was written with. Later ones get a copy of its first contents.
+     *
+     * @throws IllegalStateException if a fold has modified it, and it cannot be copied
      */
     @SuppressWarnings("unchecked") // the copy is decoded from the bytes of an S
     static synchronized <S> S unshared(S initial, Codec codec) {
         USED.removeIf(used -> used.state().refersTo(null));
-        for (Used used : USED) {
-            if (used.state().refersTo(initial)) {
-                return used.unmodified() == null ? initial : (S) codec.decodeState(used.unmodified());
+        Used used = find(initial);
+        if (used == null) {
+            if (!codec.isImmutable(initial)) {
+                USED.add(capture(initial, codec));
             }
+            return initial;
         }
-        if (!codec.isImmutable(initial)) {
-            USED.add(new Used(new WeakReference<>(initial), encoded(initial, codec)));
+        if (used.copyable() && used.unmodified() != null) {
+            return (S) codec.decodeState(used.unmodified());
+        }
+        if (!Objects.equals(used.unmodified(), capture(initial, codec).unmodified())) {
+            throw new IllegalStateException("A fold has modified the initial state "
+                    + initial.getClass().getName()
+                    + ", which does not survive encoding and so cannot be copied. The log would be applied to it"
+                    + " twice. Restart the process, and let folds return a new state.");
         }
         return initial;
     }
 
-    private static @Nullable EncodedState encoded(Object initial, Codec codec) {
+    /** Whether a replica has this object as its state, and may be modifying it. */
+    static synchronized boolean isInUse(Object initial) {
+        return find(initial) != null;
+    }
+
+    private static @Nullable Used find(Object initial) {
+        return USED.stream()
+                .filter(used -> used.state().refersTo(initial))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static Used capture(Object initial, Codec codec) {
         try {
-            return codec.encodeState(initial, BYTES_MAX);
+            Verification<EncodedState> result = codec.encodeAndVerifyState(initial, BYTES_MAX, FeatureLevel.LATEST);
+            return new Used(new WeakReference<>(initial), result.encoded(), result.failure() == null);
         } catch (Codec.CodecException unencodable) {
-            return null;
+            return new Used(new WeakReference<>(initial), null, false);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.log.Effect;
 import io.murmuration.core.log.Port;
 import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -20,6 +21,7 @@ final class LogPort implements Port {
     private final Neighbours neighbours;
     private final ReplicatedLog core;
     private Members told = Members.NONE;
+    private int toldLevel = FeatureLevel.BASE;
 
     LogPort(ReplicaContext context, ActorContext<LogMessage> actor, Neighbours neighbours, ReplicatedLog core) {
         this.context = context;
@@ -59,6 +61,10 @@ final class LogPort implements Port {
 
     /** Said when the fence is told too: the first members in force are nobody's change. */
     private void tellMembers(Members members) {
+        if (members.featureLevel() != toldLevel) {
+            toldLevel = members.featureLevel();
+            neighbours.group().tell(new GroupMessage.LevelIs(toldLevel));
+        }
         Members bare = members.bare();
         if (!bare.equals(told)) {
             told = bare;

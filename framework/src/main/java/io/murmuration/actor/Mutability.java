@@ -90,14 +90,23 @@ final class Mutability {
         }
     };
 
-    private Mutability() {}
+    private final boolean trustsViews;
+
+    private Mutability(boolean trustsViews) {
+        this.trustsViews = trustsViews;
+    }
 
     static boolean isImmutable(Object value) {
         try {
-            return isImmutable(value, 0);
+            return new Mutability(true).isImmutable(value, 0);
         } catch (RuntimeException modifiedBehindAView) {
             return false;
         }
+    }
+
+    /** For a part of a state, such as a reply. An unmodifiable view in it may show a collection that folds modify. */
+    static boolean isConstant(Object value) {
+        return new Mutability(false).isImmutable(value, 0);
     }
 
     /** Whether it is an object of a user's class with a field that is not final. */
@@ -106,7 +115,7 @@ final class Mutability {
                 && !InstanceFields.of(value.getClass()).areFinal();
     }
 
-    private static boolean isImmutable(@Nullable Object value, int depth) {
+    private boolean isImmutable(@Nullable Object value, int depth) {
         if (value == null) {
             return true;
         }
@@ -115,13 +124,16 @@ final class Mutability {
         }
         return switch (CATEGORIES.get(value.getClass())) {
             case VALUE -> true;
-            case UNMODIFIABLE_CONTAINER -> depth < DEPTH_MAX && hasImmutableElements(value, depth + 1);
+            case UNMODIFIABLE_CONTAINER ->
+                depth < DEPTH_MAX
+                        && (trustsViews || !value.getClass().getName().startsWith("java.util.Collections$Unmodifiable"))
+                        && hasImmutableElements(value, depth + 1);
             case FINAL_FIELDS -> depth < DEPTH_MAX && hasImmutableFields(value, depth + 1);
             case MUTABLE -> value.getClass().isArray() && Array.getLength(value) == 0;
         };
     }
 
-    private static boolean hasImmutableElements(Object container, int depth) {
+    private boolean hasImmutableElements(Object container, int depth) {
         if (container instanceof Map<?, ?> map) {
             for (Map.Entry<?, ?> entry : map.entrySet()) {
                 if (!isImmutable(entry.getKey(), depth) || !isImmutable(entry.getValue(), depth)) {
@@ -138,7 +150,7 @@ final class Mutability {
         return true;
     }
 
-    private static boolean hasImmutableFields(Object value, int depth) {
+    private boolean hasImmutableFields(Object value, int depth) {
         for (Field field : InstanceFields.of(value.getClass()).readable()) {
             if (!field.getType().isPrimitive() && !isImmutable(InstanceFields.read(field, value), depth)) {
                 return false;

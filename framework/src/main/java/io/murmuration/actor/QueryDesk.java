@@ -133,7 +133,7 @@ final class QueryDesk {
 
     /** A mutable reply is encoded at once, before the next fold can modify it. */
     private Object captured(Object reply) {
-        return codec.isImmutable(reply) ? reply : encode(reply);
+        return codec.isShareable(reply) ? reply : encode(reply);
     }
 
     private Reply encode(Object value) {

@@ -1,5 +1,6 @@
 package io.murmuration.actor;
 
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
@@ -12,6 +13,7 @@ import io.murmuration.actor.Difference.Severity;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Array;
+import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URL;
@@ -22,7 +24,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +61,18 @@ final class RoundTrip {
             BigDecimal.class,
             UUID.class);
 
+    private static final Pattern SCALA_HASHED =
+            Pattern.compile("scala\\.collection\\.\\w+\\.(Hash(Map|Set)|(Map|Set)\\$.*)");
+
     private final ObjectMapper mapper;
     private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
 
     /** One named part of an object. */
-    private record Part(String name, Getter getter) {}
+    private record Part(String name, Getter getter, boolean isTransient) {
+        Part(String name, Getter getter) {
+            this(name, getter, false);
+        }
+    }
 
     @FunctionalInterface
     private interface Getter {
@@ -100,7 +108,7 @@ final class RoundTrip {
     /** Mutable; for one comparison. */
     final class Comparison {
         /** The objects that are being compared further up. Only classes other than records can form a cycle. */
-        private @Nullable Set<Object> open;
+        private @Nullable IdentityHashMap<Object, Object> open;
 
         @Nullable
         @SuppressWarnings("ReferenceEquality") // a shared object needs no comparison
@@ -122,7 +130,8 @@ final class RoundTrip {
                 Difference found = new ContainerComparison(this).compare(before, after);
                 boolean hasOwnFields = type == after.getClass() && ContainerComparison.extendsJdkContainer(type);
                 return hasOwnFields
-                        ? Difference.worse(found, ofParts(shape(type).fields(), before, after))
+                        ? Difference.worse(
+                                found, ofParts(withoutTransient(shape(type).fields()), before, after))
                         : found;
             }
             if (type.isArray()) {
@@ -178,7 +187,11 @@ final class RoundTrip {
             boolean byEquals = declares(before.getClass(), "equals") && !(before instanceof URL);
             boolean byText = !byEquals && declares(before.getClass(), "toString");
             boolean same = (byEquals && before.equals(after))
-                    || (byText && before.toString().equals(after.toString()));
+                    || (byText && before.toString().equals(after.toString()))
+                    || (!byEquals
+                            && !byText
+                            && shape(before.getClass()).parts() == null
+                            && Arrays.equals(digest(before), digest(after)));
             return same ? null : Difference.ofValues(before, after);
         }
 
@@ -203,8 +216,10 @@ final class RoundTrip {
         private @Nullable Difference ofCustom(Object before, Object after, boolean sameBytes) {
             boolean hasEquals = declares(before.getClass(), "equals");
             boolean equal = hasEquals && before.equals(after);
-            // Scala's collections choose their classes and their order by size.
-            if (equal && (sameBytes || before.getClass().getName().startsWith("scala."))) {
+            // Scala's hash collections choose their classes and their order by size.
+            if (equal
+                    && (sameBytes
+                            || SCALA_HASHED.matcher(before.getClass().getName()).matches())) {
                 return null;
             }
             if (before.getClass() != after.getClass()) {
@@ -213,15 +228,17 @@ final class RoundTrip {
             if (sameBytes && !hasEquals) {
                 return null;
             }
-            Difference found = ofParts(shape(before.getClass()).fields(), before, after);
+            List<Part> fields = shape(before.getClass()).fields();
+            Difference found = ofParts(equal ? withoutTransient(fields) : fields, before, after);
             return found == null && !InstanceFields.of(before.getClass()).isComplete()
                     ? Difference.ofValues(before, after)
                     : found;
         }
 
+        @SuppressWarnings("ReferenceEquality") // the same pair of objects
         private @Nullable Difference ofParts(List<Part> parts, Object before, Object after) {
-            Set<Object> path = before instanceof Record ? null : open();
-            if (path != null && !path.add(before)) {
+            IdentityHashMap<Object, Object> path = before instanceof Record ? null : open();
+            if (path != null && path.put(before, after) == after) {
                 return null;
             }
             Difference worst = null;
@@ -230,15 +247,16 @@ final class RoundTrip {
                 Difference found = compare(read(part, before), read(part, after));
                 worst = found == null ? worst : Difference.worse(worst, found.under(part.name()));
             }
-            if (path != null) {
+            // An object with an id may be reached on many ways, and is compared once.
+            if (path != null && (worst != null || !before.getClass().isAnnotationPresent(JsonIdentityInfo.class))) {
                 path.remove(before);
             }
             return worst;
         }
 
-        private Set<Object> open() {
+        private IdentityHashMap<Object, Object> open() {
             if (open == null) {
-                open = Collections.newSetFromMap(new IdentityHashMap<>());
+                open = new IdentityHashMap<>();
             }
             return open;
         }
@@ -251,13 +269,20 @@ final class RoundTrip {
             if (value instanceof Optional<?> optional) {
                 return hash(optional.orElse(null), depth);
             }
-            Collection<?> elements = value instanceof Map<?, ?> map
-                    ? map.keySet()
-                    : value instanceof Collection<?> all
-                            ? all
-                            : value instanceof Object[] array ? Arrays.asList(array) : null;
+            if (value instanceof Map<?, ?> map) {
+                return map.entrySet().stream()
+                        .mapToInt(each ->
+                                mix(31 * hash(each.getKey(), depth - 1) + mix(hash(each.getValue(), depth - 1))))
+                        .sum();
+            }
+            // A sum, because a set may come back as a list.
+            Collection<?> elements = value instanceof Collection<?> all
+                    ? all
+                    : value instanceof Object[] array ? Arrays.asList(array) : null;
             if (elements != null) {
-                return elements.stream().mapToInt(each -> hash(each, depth - 1)).sum();
+                return elements.stream()
+                        .mapToInt(each -> mix(hash(each, depth - 1)))
+                        .sum();
             }
             Class<?> type = value.getClass();
             if (type.isArray()) {
@@ -275,6 +300,11 @@ final class RoundTrip {
         }
     }
 
+    private static int mix(int hash) {
+        int mixed = (hash ^ hash >>> 16) * 0x45D9F3B;
+        return mixed ^ mixed >>> 16;
+    }
+
     static boolean isEmptyOptional(@Nullable Object value) {
         return Optional.empty().equals(value)
                 || OptionalInt.empty().equals(value)
@@ -290,6 +320,10 @@ final class RoundTrip {
         }
     }
 
+    private static List<Part> withoutTransient(List<Part> fields) {
+        return fields.stream().filter(field -> !field.isTransient()).toList();
+    }
+
     private Shape shape(Class<?> type) {
         Shape known = shapes.get(type);
         return known != null ? known : shapes.computeIfAbsent(type, this::shapeOf);
@@ -297,7 +331,7 @@ final class RoundTrip {
 
     private Shape shapeOf(Class<?> type) {
         List<Part> fields = InstanceFields.of(type).readable().stream()
-                .map(field -> new Part("." + field.getName(), field::get))
+                .map(field -> new Part("." + field.getName(), field::get, Modifier.isTransient(field.getModifiers())))
                 .toList();
         boolean hasEquals = declares(type, "equals");
         JsonSerializer<?> serializer;

@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,14 @@ final class ScalarReader extends DelegatingDeserializer {
     private static final Expectation TEXT = in -> in.hasToken(JsonToken.VALUE_STRING);
     private static final Expectation INTEGER = in -> in.hasToken(JsonToken.VALUE_NUMBER_INT);
     private static final Expectation NUMBER = in -> in.currentToken().isNumeric();
+    /** A {@code java.sql.Date} in a component that is declared as a Date was written without a time. */
+    private static final Expectation DATE = in -> TEXT.isMet(in)
+            && (CborTags.current(in) == CborTags.TIMESTAMP
+                    || in.getText().endsWith("+00:00")
+                    || !in.getText().contains("T"));
+
+    /** By name, so that the module java.sql is needed only where its class is used. */
+    private static final String TIMESTAMP = "java.sql.Timestamp";
 
     private static final Map<Class<?>, Expectation> BY_TYPE = Map.ofEntries(
             Map.entry(String.class, TEXT),
@@ -52,7 +62,9 @@ final class ScalarReader extends DelegatingDeserializer {
             Map.entry(BigDecimal.class, NUMBER),
             Map.entry(Boolean.class, in -> in.currentToken().isBoolean()),
             Map.entry(byte[].class, in -> in.hasToken(JsonToken.VALUE_EMBEDDED_OBJECT)),
-            Map.entry(Date.class, TEXT),
+            Map.entry(Date.class, DATE),
+            Map.entry(AtomicLong.class, INTEGER),
+            Map.entry(AtomicInteger.class, INTEGER),
             Map.entry(Instant.class, in -> TEXT.isMet(in) && in.getText().endsWith("Z")),
             Map.entry(LocalDate.class, in -> TEXT.isMet(in) && !in.getText().contains("T")),
             Map.entry(LocalTime.class, in -> TEXT.isMet(in) && !in.getText().contains("T")),
@@ -84,6 +96,7 @@ final class ScalarReader extends DelegatingDeserializer {
     static boolean covers(Class<?> type, JsonDeserializer<?> standard) {
         return (type.isPrimitive()
                         || BY_TYPE.containsKey(type)
+                        || type.getName().equals(TIMESTAMP)
                         || type.getPackageName().equals("java.time"))
                 && type != void.class
                 && standard.getClass().getName().startsWith("com.fasterxml.jackson.");
@@ -95,7 +108,9 @@ final class ScalarReader extends DelegatingDeserializer {
         return new ScalarReader(
                 standard,
                 type,
-                BY_TYPE.getOrDefault(scalar.isPrimitive() ? ClassUtil.wrapperType(scalar) : scalar, TEXT));
+                BY_TYPE.getOrDefault(
+                        scalar.isPrimitive() ? ClassUtil.wrapperType(scalar) : scalar,
+                        type.getName().equals(TIMESTAMP) ? DATE : TEXT));
     }
 
     private static boolean isArrayOfNumbers(Class<?> type) {

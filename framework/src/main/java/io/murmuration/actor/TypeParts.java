@@ -1,6 +1,8 @@
 package io.murmuration.actor;
 
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import io.murmuration.core.model.Codec;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,6 +25,9 @@ final class TypeParts {
         Set<String> parts = new HashSet<>();
         for (Class<?> type : types) {
             List<String> names = new ArrayList<>();
+            if (hasJacksonAnnotations(type)) {
+                continue;
+            }
             if (type.isEnum()) {
                 Stream.of(type.getEnumConstants()).forEach(constant -> names.add(((Enum<?>) constant).name()));
             } else if (SealedTypes.isFamily(type)) {
@@ -36,6 +41,15 @@ final class TypeParts {
             names.forEach(part -> parts.add(name(type, part)));
         }
         return Set.copyOf(parts);
+    }
+
+    /** Annotations may rename parts or ignore unknown ones, so their Java names say nothing about the bytes. */
+    private static boolean hasJacksonAnnotations(Class<?> type) {
+        return !InstanceFields.isJdk(type)
+                && Stream.<AnnotatedElement>concat(Stream.of(type), Stream.of(type.getDeclaredFields()))
+                        .flatMap(element -> Stream.of(element.getAnnotations()))
+                        .anyMatch(
+                                annotation -> annotation.annotationType().isAnnotationPresent(JacksonAnnotation.class));
     }
 
     /** Adds the parts that a value uses. An empty {@code Optional} component is not written, so it is not used. */

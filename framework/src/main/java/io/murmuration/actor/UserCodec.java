@@ -100,8 +100,10 @@ public final class UserCodec implements Codec {
             UserCodec codec = new UserCodec(bindings, cbor, types, walked);
             TypeCheck check = new TypeCheck(group.name(), types, codec::copyUnchecked, cbor);
             check.run(walked);
-            check.initial(group.machine().initial());
-            codec.warnOfFailingSnapshots(group);
+            if (!InitialStates.isInUse(group.machine().initial())) {
+                check.initial(group.machine().initial());
+                codec.warnOfFailingSnapshots(group);
+            }
             return codec;
         });
     }
@@ -252,6 +254,11 @@ public final class UserCodec implements Codec {
     @Override
     public boolean isImmutable(Object value) {
         return Mutability.isImmutable(value);
+    }
+
+    @Override
+    public boolean isShareable(Object reply) {
+        return Mutability.isConstant(reply);
     }
 
     @Override

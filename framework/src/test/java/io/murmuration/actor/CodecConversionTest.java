@@ -17,13 +17,18 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.util.Comparator;
+import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -33,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.pcollections.TreePMap;
 
 /** Stored bytes are never converted to a changed type with a loss or a guess. */
 class CodecConversionTest {
@@ -90,6 +96,10 @@ class CodecConversionTest {
                 Arguments.of(Instant.parse("2024-03-01T10:00:00Z"), LocalDate.class),
                 Arguments.of(Instant.parse("2024-03-01T10:00:00Z"), LocalDateTime.class),
                 Arguments.of(OffsetDateTime.parse("2024-03-01T10:00:00+02:00"), Instant.class),
+                Arguments.of(19.99, AtomicLong.class),
+                Arguments.of(Instant.ofEpochSecond(1, 5), Date.class),
+                Arguments.of(LocalDateTime.of(2024, 3, 1, 10, 0), Date.class),
+                Arguments.of(5L, java.sql.Timestamp.class),
                 Arguments.of(new double[] {1, 2.5}, long[].class),
                 Arguments.of(new double[] {0.1}, float[].class));
     }
@@ -118,6 +128,28 @@ class CodecConversionTest {
         assertThat(readAs(7, Double.class)).isEqualTo(7.0);
         assertThat(readAs(0.1f, Double.class)).isEqualTo((double) 0.1f);
         assertThat(readAs(19.99, BigDecimal.class)).isEqualTo(new BigDecimal("19.99"));
+    }
+
+    @Test
+    void aSortedMapKeepsItsComparatorWhenItsClassIsChanged() throws IOException {
+        TypeFactory factory = cbor.mapper().getTypeFactory();
+        Object bids = TreePMap.<Long, Long>empty(Comparator.reverseOrder())
+                .plus(1L, 0L)
+                .plus(100L, 0L);
+        byte[] bytes = cbor.form(factory.constructMapType(TreePMap.class, Long.class, Long.class))
+                .write(bids, WriteMode.TAGGED);
+
+        SortedMap<?, ?> read =
+                (SortedMap<?, ?>) cbor.form(factory.constructMapType(TreeMap.class, Long.class, Long.class))
+                        .read(bytes);
+
+        assertThat(List.<Object>copyOf(read.keySet())).containsExactly(100L, 1L);
+    }
+
+    @Test
+    void readsASubclassOfDateAsItAlwaysDid() throws IOException {
+        assertThat(readAs(java.sql.Date.valueOf("2024-03-01"), Date.class)).isInstanceOf(Date.class);
+        assertThat(readAs(new java.sql.Timestamp(5), Date.class)).isInstanceOf(Date.class);
     }
 
     record Annotated(

@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.murmuration.Group;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
@@ -16,10 +21,12 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Command;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Calendar;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
@@ -31,11 +38,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -400,5 +409,89 @@ class CodecFidelityTest {
                         List.of(new Animal()),
                         Optional.of(new Due(new Date(0)))))
                 .noneMatch(Mutability::isImmutable);
+    }
+
+    record Jobs(Queue<String> waiting) implements Command<Long> {}
+
+    @Test
+    void refusesAQueueWithBehaviorOfItsOwn() {
+        assertRefused(new Jobs(new ArrayBlockingQueue<>(2)), "Jobs.waiting", "ArrayBlockingQueue");
+        assertRefused(new Jobs(Collections.asLifoQueue(new ArrayDeque<>())), "Jobs.waiting");
+    }
+
+    record Drawings(Collection<List<CodecTypes.Shape>> all) implements Command<Long> {}
+
+    @Test
+    void aViewOfAMapKeepsTheDeclaredTypeOfItsElements() {
+        Map<String, List<CodecTypes.Shape>> byName =
+                new LinkedHashMap<>(Map.of("a", List.of(new CodecTypes.Circle(1))));
+
+        assertThat(logged(new Drawings(byName.values())).all()).containsExactly(List.of(new CodecTypes.Circle(1)));
+    }
+
+    @Test
+    void aReplyThatIsAViewIsNotShared() {
+        Codec codec = codec(0L, Tags.class);
+
+        assertThat(codec.isShareable(Collections.unmodifiableList(new ArrayList<>())))
+                .isFalse();
+        assertThat(codec.isShareable(List.of("a"))).isTrue();
+    }
+
+    @Test
+    void elementsThatDifferOnlyInTheValuesOfAMapHaveDifferentHashes() {
+        RoundTrip.Comparison comparison =
+                CborSerializer.of(Bindings.of(system).serialization()).roundTrip().new Comparison();
+
+        assertThat(LongStream.range(0, 1_000)
+                        .mapToInt(i -> comparison.hash(new Counts(Map.of("host", i)), 8))
+                        .distinct()
+                        .count())
+                .isEqualTo(1_000);
+    }
+
+    record Cell(int x, int y) {
+        @Override
+        public String toString() {
+            return x + ":" + y;
+        }
+    }
+
+    @JsonDeserialize(using = GridReader.class)
+    record Grid(Map<Cell, Long> cells) {}
+
+    static final class GridReader extends JsonDeserializer<Grid> {
+        @Override
+        public Grid deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            Map<Cell, Long> cells = new HashMap<>();
+            JsonNode stored = context.readTree(in).get("cells");
+            stored.fieldNames()
+                    .forEachRemaining(key -> cells.put(
+                            new Cell(key.charAt(0) - '0', key.charAt(2) - '0'),
+                            stored.get(key).asLong()));
+            return new Grid(cells);
+        }
+    }
+
+    @Test
+    void aStateWhoseOwnDeserializerReadsItsKeysFromTextKeepsThatForm() {
+        Grid grid = new Grid(Map.of(new Cell(1, 2), 3L));
+        Codec codec = codec(grid, Tags.class);
+
+        assertThat(codec.decodeState(codec.encodeState(grid, 1_000))).isEqualTo(grid);
+    }
+
+    @Test
+    void aLaterReplicaGetsTheInitialStateAsItWasOrIsRefused() {
+        Counts counts = new Counts(new HashMap<>());
+        Tags byLength = new Tags(sorted(Comparator.comparing(String::length), List.of()));
+        Codec ofCounts = codec(counts, Tags.class);
+        Codec ofTags = codec(byLength, Tags.class);
+        InitialStates.unshared(counts, ofCounts).counts().put("a", 1L);
+        InitialStates.unshared(byLength, ofTags).tags().add("a");
+
+        assertThat(InitialStates.unshared(counts, ofCounts).counts()).isEmpty();
+        assertThat(InitialStates.unshared(counts, ofCounts).counts()).isExactlyInstanceOf(HashMap.class);
+        assertThatThrownBy(() -> InitialStates.unshared(byLength, ofTags)).hasMessageContaining("applied to it twice");
     }
 }

@@ -122,10 +122,20 @@ public interface Codec {
     /**
      * Whether nothing reachable from a value can be modified. Safe to call while another thread modifies the value.
      *
-     * @param value a state or a reply
+     * @param value a state
      * @return false if in doubt
      */
     default boolean isImmutable(Object value) {
+        return true;
+    }
+
+    /**
+     * Whether a reply can be handed to another thread as it is: neither its caller nor a later fold can change it.
+     *
+     * @param reply what a query has returned
+     * @return false if in doubt
+     */
+    default boolean isShareable(Object reply) {
         return true;
     }
 
