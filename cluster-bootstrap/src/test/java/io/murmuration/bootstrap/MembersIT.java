@@ -96,8 +96,9 @@ final class MembersIT {
         await().atMost(TallyNodes.LONG)
                 .until(
                         () -> wiped.ask("status").join(),
-                        // A replica that waits to be let in says why.
+                        // A replica that waits to be let in says why. A joint configuration still needs both others.
                         status -> status.contains("why=null")
+                                && status.contains("outgoing=[], learners=[]")
                                 && (status.contains("role=follower") || status.contains("role=leader")));
         other.kill();
         assertThat(TallyNodes.answer(wiped, "add alone 60s")).isEqualTo("done 1");

@@ -1,6 +1,5 @@
 package io.murmuration.actor;
 
-import io.murmuration.MembersView;
 import io.murmuration.actor.StoreMessage.Owner;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.log.Effect;
@@ -87,11 +86,10 @@ final class LogPort implements Port {
     @Override
     public void membersChanged(Effect.MembersChanged effect) {
         logger.info(
-                "{} members changed index={} members={} feature-level={}",
+                "{} members changed index={} members={}",
                 name(),
                 effect.index(),
-                MembersView.of(effect.members()),
-                effect.members().featureLevel());
+                effect.members().bare().withFeatureLevel(effect.members().featureLevel()));
         tellMembers(effect.members());
         neighbours
                 .election()
