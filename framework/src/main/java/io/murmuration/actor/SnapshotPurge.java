@@ -50,6 +50,6 @@ final class SnapshotPurge {
                         done.accept(null);
                     }
                 },
-                done);
+                cause -> done.accept(cause));
     }
 }
