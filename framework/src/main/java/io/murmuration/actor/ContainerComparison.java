@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +31,12 @@ final class ContainerComparison {
     private static final List<String> PLAIN_LIBRARIES =
             List.of("org.pcollections.", "com.google.common.collect.", "kotlin.", "scala.");
 
+    /**
+     * A hash map is restored from a snapshot as a {@code LinkedHashMap}, so the order of this view may be an accident.
+     * Refusing to lose it would refuse a reply after a restart that was accepted before.
+     */
+    private static final Class<?> LINKED_KEYS = new LinkedHashMap<>().keySet().getClass();
+
     private final RoundTrip.Comparison elements;
 
     ContainerComparison(RoundTrip.Comparison elements) {
@@ -43,6 +50,10 @@ final class ContainerComparison {
             base = base.getSuperclass();
         }
         return base != type && base != Object.class && !Modifier.isAbstract(base.getModifiers());
+    }
+
+    static boolean isFromLibrary(Class<?> type) {
+        return PLAIN_LIBRARIES.stream().anyMatch(type.getName()::startsWith);
     }
 
     @Nullable
@@ -94,8 +105,9 @@ final class ContainerComparison {
             severity = Severity.DIFFERENT;
         } else if (order.defined() && !other.defined()) {
             // The same hash order here means the same on every node only if hash codes are the same everywhere.
-            boolean stable =
-                    keys.size() <= 1 || keys.stream().allMatch(key -> key instanceof String || key instanceof Number);
+            boolean stable = keys.size() <= 1
+                    || before.getClass() == LINKED_KEYS
+                    || keys.stream().allMatch(key -> key instanceof String || key instanceof Number);
             severity = stable && severity != Severity.DIFFERENT ? Severity.READS_ALIKE : Severity.DIFFERENT;
         } else if (before instanceof Set && !(after instanceof Set) && severity != Severity.DIFFERENT) {
             severity = Severity.READS_ALIKE;
@@ -123,7 +135,7 @@ final class ContainerComparison {
                     || container instanceof IdentityHashMap
                     || container instanceof WeakHashMap;
         }
-        if (PLAIN_LIBRARIES.stream().anyMatch(type.getName()::startsWith)) {
+        if (isFromLibrary(type)) {
             return container instanceof Queue && ContainerKind.exactly(container) == null;
         }
         // A subclass without methods, as in double-brace initialization, behaves like its superclass.

@@ -1,6 +1,7 @@
 package io.murmuration.actor;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -33,6 +34,10 @@ record ContainerOrder(
     private static final Set<String> ORDERED_CLASSES =
             Set.of("org.pcollections.OrderedPSet", "org.pcollections.OrderedPMap", "org.pcollections.IntTreePMap");
 
+    /** Used by {@code Collections.singleton}, and in newer JDKs by {@code Set.of} with one element. */
+    private static final Class<?> SINGLETON_SPLITERATOR =
+            Collections.singleton(0).spliterator().getClass();
+
     static ContainerOrder of(Object container) {
         if (container instanceof SortedMap<?, ?> map) {
             return new ContainerOrder(true, true, map.comparator());
@@ -62,8 +67,6 @@ record ContainerOrder(
             return new ContainerOrder(true, true, elements.getComparator());
         }
         // A singleton reports an order that it cannot show.
-        return ordered && !container.getClass().getName().startsWith("java.util.Collections$Singleton")
-                ? SEQUENCE
-                : UNDEFINED;
+        return ordered && elements.getClass() != SINGLETON_SPLITERATOR ? SEQUENCE : UNDEFINED;
     }
 }

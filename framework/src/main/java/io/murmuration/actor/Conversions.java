@@ -38,6 +38,15 @@ final class Conversions {
         }
     }
 
+    static void reportKey(DeserializationContext context, String stored, String declared) {
+        if (context.getAttribute(Conversions.class) instanceof Conversions conversions) {
+            conversions.byField.computeIfAbsent(
+                    conversions.byField.size() < FIELDS_MAX ? stored : OTHER_FIELDS,
+                    any -> "The stored map key " + Difference.describe(stored) + " would change if read as " + declared
+                            + ".");
+        }
+    }
+
     boolean isEmpty() {
         return byField.isEmpty();
     }
@@ -46,7 +55,7 @@ final class Conversions {
     Map<String, Long> checksums(JsonParser in) throws IOException {
         Map<String, Long> sums = new HashMap<>();
         for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
-            String field = token.isScalarValue() ? fieldOf(in) : null;
+            String field = token.isScalarValue() || token == JsonToken.FIELD_NAME ? fieldOf(in) : null;
             if (field != null && (byField.containsKey(field) || byField.containsKey(OTHER_FIELDS))) {
                 // A float and a double may have the same text.
                 int value = token == JsonToken.VALUE_EMBEDDED_OBJECT

@@ -331,12 +331,20 @@ final class Explaining {
                 ? leads + "."
                 : String.format(
                         Locale.ROOT,
-                        "%s; the log of %s ends at %,d, is committed up to %,d and applied up to %s.",
+                        "%s; the log of %s ends at %,d, is committed up to %,d and applied up to %s.%s",
                         leads,
                         parts.node(),
                         log.last().index(),
                         log.commit(),
-                        machine == null ? "an unknown index" : String.format(Locale.ROOT, "%,d", machine.applied()));
+                        machine == null ? "an unknown index" : String.format(Locale.ROOT, "%,d", machine.applied()),
+                        activation(log.leading()));
+    }
+
+    /** Not a finding: an upgrade may be in progress, or an operator may hold the activation back. */
+    private static String activation(LogView.@Nullable Leading leading) {
+        return leading == null || leading.holdingBack().isEmpty()
+                ? ""
+                : " The next feature level waits for " + String.join(", ", leading.holdingBack()) + ".";
     }
 
     private void own(Kind kind, String sentence) {

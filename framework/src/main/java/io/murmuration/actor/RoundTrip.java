@@ -128,11 +128,10 @@ final class RoundTrip {
             }
             if ((before instanceof Map || before instanceof Collection) && !type.isRecord()) {
                 Difference found = new ContainerComparison(this).compare(before, after);
-                boolean hasOwnFields = type == after.getClass() && ContainerComparison.extendsJdkContainer(type);
-                return hasOwnFields
-                        ? Difference.worse(
-                                found, ofParts(withoutTransient(shape(type).fields()), before, after))
-                        : found;
+                boolean hasOwnFields = type == after.getClass()
+                        && !InstanceFields.isJdk(type)
+                        && !ContainerComparison.isFromLibrary(type);
+                return hasOwnFields ? Difference.worse(found, ofParts(ownFields(type), before, after)) : found;
             }
             if (type.isArray()) {
                 return ofArrays(before, after);
@@ -318,6 +317,23 @@ final class RoundTrip {
         } catch (Exception e) {
             throw new IllegalStateException(owner.getClass().getName() + part.name() + " cannot be read: " + e, e);
         }
+    }
+
+    /**
+     * The fields of a user's collection class that must survive. A class that stores its elements itself may lay them
+     * out differently in the copy, so only its constants count, such as a capacity.
+     */
+    private List<Part> ownFields(Class<?> container) {
+        if (ContainerComparison.extendsJdkContainer(container)) {
+            return withoutTransient(shape(container).fields());
+        }
+        return InstanceFields.of(container).readable().stream()
+                .filter(field -> Modifier.isFinal(field.getModifiers()) && !Modifier.isTransient(field.getModifiers()))
+                .filter(field -> field.getType().isPrimitive()
+                        || field.getType().isEnum()
+                        || EQUALS_SUFFICES.contains(field.getType()))
+                .map(field -> new Part("." + field.getName(), field::get))
+                .toList();
     }
 
     private static List<Part> withoutTransient(List<Part> fields) {

@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.deser.DeserializerFactory;
 import com.fasterxml.jackson.databind.deser.Deserializers;
 import com.fasterxml.jackson.databind.deser.std.EnumDeserializer;
 import com.fasterxml.jackson.databind.deser.std.PrimitiveArrayDeserializers;
+import com.fasterxml.jackson.databind.deser.std.StdKeyDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.ContainerSerializer;
@@ -130,6 +131,13 @@ final class TaggedEncodingModule extends Module {
             Class<?> type = description.getBeanClass();
             JsonDeserializer<?> tagged = TaggedValues.reader(type, standard);
             return ScalarReader.covers(type, standard) ? ScalarReader.of(type, tagged) : tagged;
+        }
+
+        @Override
+        public KeyDeserializer modifyKeyDeserializer(
+                DeserializationConfig config, JavaType type, KeyDeserializer standard) {
+            boolean numeric = type.isTypeOrSubTypeOf(Number.class) && standard instanceof StdKeyDeserializer;
+            return numeric ? new NumericKeyReader(standard) : standard;
         }
 
         @Override

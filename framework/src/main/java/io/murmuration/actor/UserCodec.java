@@ -216,7 +216,10 @@ public final class UserCodec implements Codec {
         Difference difference = checked.difference();
         if (difference != null && Difference.isFinal(difference)) {
             throw new CodecException(
-                    "Encoding would change it: " + difference.toString(value) + ".", null, difference.fields(value));
+                    "Encoding would change it: " + difference.toString(value) + ".",
+                    null,
+                    difference.fields(value),
+                    checked.encoded());
         }
         return checked;
     }

@@ -123,6 +123,19 @@ class CodecConversionTest {
     }
 
     @Test
+    void refusesAMapKeyThatWouldChange() throws IOException {
+        assertThatThrownBy(() -> readAs(Map.of("007", List.of()), Map.class, Long.class, List.class))
+                .hasMessageContaining("key \"007\"");
+        assertThatThrownBy(() -> readAs(Map.of((1L << 53) + 1, 1), Map.class, Double.class, Long.class))
+                .hasMessageContaining("9007199254740993");
+        assertThatThrownBy(() -> readAs(Map.of(0.123456789012, 1), Map.class, Float.class, Long.class))
+                .hasMessageContaining("0.123456789012");
+
+        assertThat(readAs(Map.of(7, 1), Map.class, Long.class, Long.class)).isEqualTo(Map.of(7L, 1L));
+        assertThat(readAs(Map.of(7, 1), Map.class, Double.class, Long.class)).isEqualTo(Map.of(7.0, 1L));
+    }
+
+    @Test
     void widensNumbersThatStayTheSame() throws IOException {
         assertThat(readAs(7, Long.class)).isEqualTo(7L);
         assertThat(readAs(7, Double.class)).isEqualTo(7.0);

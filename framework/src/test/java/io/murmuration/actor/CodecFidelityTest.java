@@ -21,6 +21,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Command;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.AbstractList;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,6 +68,7 @@ class CodecFidelityTest {
         system = CodecUserTest.system("""
                 pekko.actor.serialization-bindings {
                   "io.murmuration.actor.CodecFidelityTest$BoundToJackson" = jackson-cbor
+                  "io.murmuration.actor.CodecFidelityTest$BoundKeys" = jackson-cbor
                 }
                 """);
     }
@@ -236,6 +238,56 @@ class CodecFidelityTest {
     void checksValuesOfPekkosSerializersToo() {
         assertRefused(new BoundToJackson(sorted(String.CASE_INSENSITIVE_ORDER, List.of("a"))), "BoundToJackson.names");
         assertThat(logged(new BoundToJackson(Set.of("a", "b"))).names()).containsOnly("a", "b");
+    }
+
+    record Owner(String name) {}
+
+    record BoundKeys(Set<Owner> owners) implements Command<Long> {}
+
+    @Test
+    void theKeysOfAHashMapAreAcceptedAlsoAfterASnapshotHasRestoredIt() {
+        Map<Owner, Long> original = new HashMap<>(Map.of(new Owner("a"), 1L, new Owner("b"), 2L));
+        Map<Owner, Long> restored = new LinkedHashMap<>(original);
+
+        assertThat(logged(new BoundKeys(original.keySet())).owners()).isEqualTo(original.keySet());
+        assertThat(logged(new BoundKeys(restored.keySet())).owners()).isEqualTo(original.keySet());
+        assertRefused(new BoundKeys(new LinkedHashSet<>(original.keySet())), "BoundKeys.owners");
+    }
+
+    static final class Window extends AbstractList<Long> {
+        private final List<Long> values = new ArrayList<>();
+        private final int capacity;
+
+        Window() {
+            this(10);
+        }
+
+        Window(int capacity) {
+            this.capacity = capacity;
+        }
+
+        @Override
+        public boolean add(Long value) {
+            return values.size() < capacity && values.add(value);
+        }
+
+        @Override
+        public Long get(int index) {
+            return values.get(index);
+        }
+
+        @Override
+        public int size() {
+            return values.size();
+        }
+    }
+
+    record Recent(Window window) implements Command<Long> {}
+
+    @Test
+    void refusesAListOfTheUsersThatWouldLoseAConstant() {
+        assertRefused(new Recent(new Window(2)), "Recent.window.capacity");
+        assertThat(logged(new Recent(new Window())).window()).isEmpty();
     }
 
     record Echo(String text) implements Command<String> {}

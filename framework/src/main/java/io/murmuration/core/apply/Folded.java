@@ -38,7 +38,7 @@ final class Folded<S> {
     private Sessions sessions;
 
     /** What a command came to, and the digest of it that is the same wherever it is folded alike. */
-    private record CarriedOut(Reply reply, long digest) {}
+    private record CarriedOut(Reply reply, Kind kind, long digest) {}
 
     /** The initial state, at index 0. */
     Folded(Blueprint<S> blueprint, Members base, S initial) {
@@ -150,7 +150,7 @@ final class Folded<S> {
             CarriedOut carriedOut = carryOut(id, now, proposed, answers);
             outcome = new Outcome(proposed.serial(), id.index(), carriedOut.reply());
             sessions.remember(proposed.session(), outcome);
-            chain.add(id, now, Kind.carriedOut(outcome.reply()), carriedOut.digest());
+            chain.add(id, now, carriedOut.kind(), carriedOut.digest());
         } else {
             chain.add(id, now, Kind.answered(outcome.reply()), 0);
         }
@@ -191,27 +191,46 @@ final class Folded<S> {
             return withoutDigest(none);
         }
         try {
-            return encoded(result.reply(), name);
+            return encoded(result.reply(), name, meta, answers);
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
             if (answers != null) {
                 answers.lost(meta.index(), name, thrown);
             }
-            return withoutDigest(
-                    ReplyRule.unencodable(name, thrown instanceof Codec.CodecException refused ? refused.path() : ""));
+            return withoutDigest(ReplyRule.unencodable(name, ""));
         }
     }
 
-    private CarriedOut encoded(Object value, String command) {
-        Encoded encoded = codec.encode(value);
+    /**
+     * A reply that fails verification is hashed like one that passes. The verdict may depend on the order of a hash
+     * collection, which differs between replicas that have not diverged.
+     */
+    private CarriedOut encoded(Object value, String command, Meta meta, @Nullable Answers answers) {
+        try {
+            return hashed(value, codec.encode(value), command);
+        } catch (Codec.CodecException e) {
+            Encoded refused = e.refused();
+            if (refused == null) {
+                throw e;
+            }
+            CarriedOut unverified = hashed(value, refused, command);
+            if (answers != null) {
+                answers.lost(meta.index(), command, e);
+            }
+            return new CarriedOut(ReplyRule.unencodable(command, e.path()), unverified.kind(), unverified.digest());
+        }
+    }
+
+    private CarriedOut hashed(Object value, Encoded encoded, String command) {
         Reply reply = ReplyRule.replied(encoded, command);
         return reply instanceof Reply.Unencodable tooLarge
                 ? withoutDigest(tooLarge)
-                : new CarriedOut(reply, chain.digest(encoded.manifest(), codec.canonical(value, encoded)));
+                : new CarriedOut(
+                        reply, Kind.REPLIED, chain.digest(encoded.manifest(), codec.canonical(value, encoded)));
     }
 
     /** Words are for people, and may change from version to version: that it was said is compared, and not how. */
     private static CarriedOut withoutDigest(Reply reply) {
-        return new CarriedOut(reply, 0);
+        return new CarriedOut(reply, Kind.carriedOut(reply), 0);
     }
 
     private Command<?> decode(Payload.Proposed proposed, Meta meta) {

@@ -5,6 +5,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Peer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
@@ -88,6 +89,17 @@ final class Activation {
             roundEnds = Deadline.NEVER;
             appender.append(state.members().withFeatureLevel(level), now);
         }
+    }
+
+    /** The members that keep the group below the level that this leader allows, once they have had time to announce. */
+    List<String> heldBackBy(long now) {
+        if (allowed <= active() || !Deadline.due(announcedBy, now)) {
+            return List.of();
+        }
+        return state.members().othersThan(state.self()).stream()
+                .filter(peer -> announced.getOrDefault(peer, FeatureLevel.BASE) <= active())
+                .map(Peer::node)
+                .toList();
     }
 
     long wakeAt() {

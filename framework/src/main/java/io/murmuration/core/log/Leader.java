@@ -321,7 +321,8 @@ final class Leader {
                 change(),
                 handOver.words(),
                 refusedAt == Deadline.NEVER ? -1 : now - refusedAt,
-                LogView.followers(replication, now));
+                LogView.followers(replication, now),
+                activation.heldBackBy(now));
     }
 
     private void advance(long now) {

@@ -51,16 +51,20 @@ public record LogView(
      * @param handOver how far a hand-over of leadership is, or null
      * @param refused how long ago something was refused for lack of room, in nanoseconds; negative for never
      * @param followers the other members
+     * @param holdingBack the members that do not allow the next feature level, or have not announced it
      */
     public record Leading(
             @Nullable EntryId waits,
             @Nullable String change,
             @Nullable String handOver,
             long refused,
-            List<FollowerView> followers) {
-        /** Copies the list. */
+            List<FollowerView> followers,
+            List<String> holdingBack) {
+
+        /** Copies the lists. */
         public Leading {
             followers = List.copyOf(followers);
+            holdingBack = List.copyOf(holdingBack);
         }
     }
 

@@ -206,6 +206,7 @@ public interface Codec {
         private static final long serialVersionUID = 1L;
 
         private final String path;
+        private final transient @Nullable Encoded refused;
 
         /**
          * Says which class and why.
@@ -214,19 +215,26 @@ public interface Codec {
          * @param cause what the serializer threw, or null if none was asked
          */
         public CodecException(String message, @Nullable Throwable cause) {
-            this(message, cause, "");
+            this(message, cause, "", null);
         }
 
         /**
-         * Also names the field.
+         * For a value that could be encoded, but would be decoded as a different one.
          *
          * @param message a full sentence with the way out
          * @param cause what the serializer threw, or null if none was asked
          * @param path see {@link #path}
+         * @param refused see {@link #refused}
          */
-        public CodecException(String message, @Nullable Throwable cause, String path) {
+        public CodecException(String message, @Nullable Throwable cause, String path, @Nullable Encoded refused) {
             super(message, cause);
             this.path = path;
+            this.refused = refused;
+        }
+
+        /** {@return the encoding that failed verification, or null if there is none} */
+        public @Nullable Encoded refused() {
+            return refused;
         }
 
         /** {@return the path of the field that would change, without indices and keys; empty if it is not known} */

@@ -5,6 +5,10 @@ import static io.murmuration.core.apply.Till.open;
 import static io.murmuration.core.apply.Till.proposed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Codec.CodecException;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
@@ -27,6 +31,28 @@ class OutcomeChainTest {
         List<Entry> changed = new ArrayList<>(log);
         changed.set(at, other);
         return changed;
+    }
+
+    @Test
+    void aReplyThatFailsVerificationOnOneReplicaIsNoDivergence() {
+        Codec refusing = new Codec() {
+            @Override
+            public Encoded encode(Object value) {
+                throw new CodecException("It would change.", null, "reply", Till.encoded(value));
+            }
+
+            @Override
+            public Object decode(Encoded encoded) {
+                return Till.CODEC.decode(encoded);
+            }
+        };
+        List<Entry> log = List.of(entry(1, open(Till.LIFE, "n1")), entry(2, proposed(1, 1, 1, new Till.Pay("a"))));
+        Machine<List<String>> machine = new Machine<>("till", Till.machine(), refusing);
+
+        List<Effect> effects = machine.committed(log, true);
+
+        assertThat(Till.outcomes(effects).get(0).reply()).isInstanceOf(ClientRpc.Reply.Unencodable.class);
+        assertThat(machine.chain()).isEqualTo(chainOf(log));
     }
 
     @Test

@@ -100,6 +100,17 @@ class ActivationTest {
     }
 
     @Test
+    void namesTheMembersThatHoldTheLevelBackOnceTheyHadTimeToAnnounce() {
+        ReplicatedLog log = leader(THREE, 1);
+        announce(log, "a", UPGRADED, 0);
+        announce(log, "b", RELEASE, 0);
+
+        assertThat(log.view(T).leading().holdingBack()).isEmpty();
+        assertThat(log.view(Activation.ANNOUNCE_TIMEOUTS * T).leading().holdingBack())
+                .containsExactly("b");
+    }
+
+    @Test
     void activatesAloneAtOnce() {
         assertThat(level(leader(Logs.members("l"), 1))).isOne();
         assertThat(level(leader(Logs.members("l"), 0))).isZero();
