@@ -1,5 +1,6 @@
 package io.murmuration.persistence;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -74,8 +75,17 @@ record Checkpoint(long replaced, List<Earlier> earlier, List<Stream> streams) {
     }
 
     static String readName(ByteBuffer body) {
-        byte[] utf8 = new byte[body.getInt()];
-        body.get(utf8);
-        return new String(utf8, StandardCharsets.UTF_8);
+        return new String(readBytes(body), StandardCharsets.UTF_8);
+    }
+
+    /** Reads what {@link #putName} wrote. Like any read past the end, an impossible length is a buffer underflow. */
+    static byte[] readBytes(ByteBuffer body) {
+        int length = body.getInt();
+        if (length < 0 || length > body.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] bytes = new byte[length];
+        body.get(bytes);
+        return bytes;
     }
 }

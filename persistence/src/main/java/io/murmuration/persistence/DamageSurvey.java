@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,7 @@ final class DamageSurvey {
         /** From this offset on nothing can be read up to the record of which the survey tells next. */
         default void hole(SegmentReader reader, long from, SegmentReader.Found next) {}
 
-        /** The segment cannot be opened. */
+        /** The segment cannot be opened, or one of its records is malformed. */
         default void refused(DamagedJournalException why) {}
     }
 
@@ -93,7 +94,7 @@ final class DamageSurvey {
         finds.opened(reader);
         long end = SegmentHeader.BYTES;
         for (long at = end; at < reader.size(); ) {
-            SegmentReader.Found found = reader.at(at);
+            SegmentReader.Found found = wellFormedAt(reader, at);
             if (found == null) {
                 at += RecordFrame.ALIGNMENT;
             } else {
@@ -105,6 +106,15 @@ final class DamageSurvey {
                 at = found.next();
                 end = at;
             }
+        }
+    }
+
+    private SegmentReader.@Nullable Found wellFormedAt(SegmentReader reader, long position) throws IOException {
+        try {
+            return reader.at(position);
+        } catch (DamagedJournalException malformed) {
+            finds.refused(malformed);
+            return null;
         }
     }
 

@@ -44,6 +44,11 @@ interface Disk {
     /** Makes the names in a folder durable: creations, renames and deletions. */
     void forceFolder(Path folder) throws IOException;
 
+    /** The bytes that this process may still write to the file system of a path; negative if that is unknown. */
+    default long usableBytes(Path path) {
+        return -1;
+    }
+
     /**
      * Takes the exclusive lock on a file, which is created if it is missing.
      *

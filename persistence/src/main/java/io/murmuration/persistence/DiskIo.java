@@ -2,6 +2,7 @@ package io.murmuration.persistence;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 
 /** Whole reads and writes over {@link Disk.File}, whose single operations may do less than was asked. */
 final class DiskIo {
@@ -44,6 +45,17 @@ final class DiskIo {
         try {
             resource.close();
         } catch (Exception e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** Deletes the temporary file of a failed operation; its own failure is added to the first. */
+    static void deleteAfter(Throwable failure, Disk disk, Path temporary) {
+        try {
+            if (disk.exists(temporary)) {
+                disk.delete(temporary);
+            }
+        } catch (IOException e) {
             failure.addSuppressed(e);
         }
     }

@@ -71,6 +71,9 @@ record Identity(String node, UUID journal) {
         try (Disk.File file = disk.create(unfinished)) {
             DiskIo.writeFully(file, ByteBuffer.wrap(text().getBytes(StandardCharsets.UTF_8)), 0);
             file.force(true);
+        } catch (IOException e) {
+            DiskIo.deleteAfter(e, disk, unfinished);
+            throw e;
         }
         disk.rename(unfinished, folder.resolve(FILE));
         disk.forceFolder(folder);

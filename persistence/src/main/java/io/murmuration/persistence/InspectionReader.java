@@ -188,7 +188,8 @@ final class InspectionReader {
         Path snapshots = folder.resolve(Storage.SNAPSHOT_FOLDER);
         List<SnapshotEntry> found = new ArrayList<>();
         if (disk.isFolder(snapshots)) {
-            for (String name : disk.list(snapshots).stream().sorted().toList()) {
+            for (String name :
+                    VolumeEntries.listWithout(disk, snapshots).stream().sorted().toList()) {
                 SnapshotFolder.Name parsed = SnapshotFolder.Name.of(name);
                 if (parsed != null) {
                     found.add(snapshot(snapshots.resolve(name), parsed));

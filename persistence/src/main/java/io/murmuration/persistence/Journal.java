@@ -67,10 +67,10 @@ final class Journal implements AutoCloseable {
         Recovery.Recovered recovered = Recovery.run(place, files.numbers());
         deleteAll(disk, folder, leftovers(folder, files, recovered.superseded()));
         JournalIndex index = recovered.index();
-        files.spares().stream().limit(JournalWriter.SPARES_MAX).forEach(index::addSpare);
         Segment last = recovered.last();
-        SegmentWriter segment =
-                last == null ? SegmentWriter.following(place, index, 1) : SegmentWriter.replacing(place, index, last);
+        List<Path> spares =
+                files.spares().stream().limit(JournalWriter.SPARES_MAX).toList();
+        SegmentWriter segment = writeFirstSegment(place, index, last, spares);
         try {
             if (last != null) {
                 deleteAll(disk, folder, List.of(last.id().in(folder)));
@@ -81,6 +81,26 @@ final class Journal implements AutoCloseable {
             return journal;
         } catch (IOException | RuntimeException e) {
             DiskIo.closeAfter(e, segment);
+            throw e;
+        }
+    }
+
+    /** Writes the segment that this process appends to. Spare files hold no data, and give way if space is short. */
+    private static SegmentWriter writeFirstSegment(
+            SegmentWriter.Place place, JournalIndex index, @Nullable Segment last, List<Path> spares)
+            throws IOException {
+        long bytes = SegmentWriter.bytesToStart(place.settings(), index, last);
+        if (DiskSpace.isShort(place.disk(), place.folder(), bytes)) {
+            deleteAll(place.disk(), place.folder(), spares);
+        } else {
+            spares.forEach(index::addSpare);
+        }
+        try {
+            return last == null
+                    ? SegmentWriter.following(place, index, 1)
+                    : SegmentWriter.replacing(place, index, last);
+        } catch (IOException e) {
+            DiskSpace.refuseIfFull(place.disk(), place.folder(), bytes, e);
             throw e;
         }
     }

@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * @param numbers the numbers of the segments
  * @param unfinished files that never got their final name, so nothing in them was ever relied upon
  * @param spares files that held segments once and are kept to be written again
- * @param foreign what is not the journal's
+ * @param foreign files that are neither the journal's nor {@linkplain VolumeEntries the volume's}
  */
 record JournalFiles(SortedSet<Long> numbers, List<Path> unfinished, List<Path> spares, List<Path> foreign) {
 
@@ -39,7 +39,7 @@ record JournalFiles(SortedSet<Long> numbers, List<Path> unfinished, List<Path> s
         List<Path> unfinished = new ArrayList<>();
         List<Path> spares = new ArrayList<>();
         List<Path> foreign = new ArrayList<>();
-        for (String name : disk.list(folder)) {
+        for (String name : VolumeEntries.listWithout(disk, folder)) {
             boolean isUnfinished = name.endsWith(SegmentId.UNFINISHED_SUFFIX);
             boolean isSpare = name.endsWith(SegmentId.SPARE_SUFFIX);
             long number = SegmentId.numberOf(isUnfinished || isSpare ? name.substring(0, name.lastIndexOf('.')) : name);

@@ -86,6 +86,15 @@ final class LocalDisk implements Disk {
         }
     }
 
+    @Override
+    public long usableBytes(Path path) {
+        try {
+            return Files.getFileStore(path).getUsableSpace();
+        } catch (IOException unknown) {
+            return -1;
+        }
+    }
+
     private static boolean isWindows(Path path) {
         return path.getFileSystem().getSeparator().equals("\\");
     }

@@ -88,6 +88,7 @@ final class Recovery {
         Segment last = readLast(newest);
         copies.forEach(index::merge);
         refuseGaps(new ArrayList<>(new TreeSet<>(expected.keySet())), last);
+        refuseImpossibleStreams(last);
         return new Recovered(index, last, superseded, torn);
     }
 
@@ -224,6 +225,21 @@ final class Recovery {
                         + String.join(
                                 ", ", missing.stream().map(SegmentId::fileName).toList()) + ".";
         throw new DamagedJournalException(file, gap.offset(), gap.finding() + lacking);
+    }
+
+    /** Later writes would be lost: by a number that is given out twice, or by a deletion that covers them. */
+    private void refuseImpossibleStreams(Segment last) {
+        for (StreamIndex stream : index.streams()) {
+            if (stream.id() >= index.nextStreamId() || stream.deletedTo() > stream.highest()) {
+                throw new DamagedJournalException(
+                        last.id().in(place.folder()),
+                        0,
+                        "the records of " + stream.persistenceId() + " contradict each other: it has number "
+                                + stream.id() + " of " + index.streams().size()
+                                + ", and is deleted up to sequence number " + stream.deletedTo() + " of "
+                                + stream.highest() + ".");
+            }
+        }
     }
 
     private static SegmentReader.Found checkpointRecord(SegmentReader reader) throws IOException {

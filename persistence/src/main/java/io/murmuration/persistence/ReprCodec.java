@@ -1,5 +1,7 @@
 package io.murmuration.persistence;
 
+import java.io.StreamCorruptedException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.actor.ActorRef;
@@ -93,6 +95,18 @@ final class ReprCodec {
 
     /** Takes an event apart and copies it out of the buffer. */
     static Parts parts(String persistenceId, long sequenceNr, ByteBuffer event) {
+        try {
+            return readParts(persistenceId, sequenceNr, event);
+        } catch (BufferUnderflowException e) {
+            String finding = "its fields do not fit its length";
+            throw new StorageException(
+                    "Event " + sequenceNr + " of " + persistenceId + " is malformed although its checksum is valid: "
+                            + finding + ". " + DamagedJournalException.WAY_OUT,
+                    new StreamCorruptedException(finding));
+        }
+    }
+
+    private static Parts readParts(String persistenceId, long sequenceNr, ByteBuffer event) {
         byte format = event.get();
         if (format != FORMAT) {
             throw new StorageException("Event " + sequenceNr + " of " + persistenceId + " is stored in format " + format
@@ -105,8 +119,7 @@ final class ReprCodec {
         if (event.get() != 0) {
             int serializerId = event.getInt();
             String manifest = Checkpoint.readName(event);
-            byte[] bytes = new byte[event.getInt()];
-            event.get(bytes);
+            byte[] bytes = Checkpoint.readBytes(event);
             metadata = new StoredObject(serializerId, manifest, bytes);
         }
         int serializerId = event.getInt();

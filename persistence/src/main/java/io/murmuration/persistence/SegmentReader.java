@@ -100,7 +100,11 @@ final class SegmentReader implements Closeable {
         return path;
     }
 
-    /** The record at a position, or null if there is none whose checksum fits. */
+    /**
+     * The record at a position, or null if there is none whose checksum fits.
+     *
+     * @throws DamagedJournalException if the checksum fits but the body is malformed, which no torn write explains
+     */
     @Nullable
     Found at(long position) throws IOException {
         if (position + RecordFrame.HEADER_BYTES > size) {
@@ -120,6 +124,10 @@ final class SegmentReader implements Closeable {
         used += bytes;
         long groupStart = Integer.toUnsignedLong(window.getInt(start + 12));
         ByteBuffer body = window.slice(start + RecordFrame.HEADER_BYTES, window.getInt(start));
+        if (!RecordBodies.isWellFormed(kind, body)) {
+            throw new DamagedJournalException(
+                    path, position, "the " + kind + " record here is malformed although its checksum is valid.");
+        }
         return new Found(kind, position, position + bytes, groupStart, body);
     }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The segment that is written to.
@@ -64,6 +65,12 @@ final class SegmentWriter implements Closeable {
         return create(place, index, last.id().number() + 1, last.id().number());
     }
 
+    /** An upper bound on the size of the segment that a start writes; {@code last} is null at the first start. */
+    static long bytesToStart(JournalSettings settings, JournalIndex index, @Nullable Segment last) {
+        long checkpoint = RecordFrame.framedBytes(index.checkpoint(0).encode().remaining());
+        return SegmentHeader.BYTES + checkpoint + (last == null ? 0 : last.liveBytes()) + settings.preallocatedBytes();
+    }
+
     private static SegmentWriter create(Place place, JournalIndex index, long number, long replaced)
             throws IOException {
         JournalSettings settings = place.settings();
@@ -97,6 +104,9 @@ final class SegmentWriter implements Closeable {
             return new SegmentWriter(settings, file, segment, allocated);
         } catch (IOException | RuntimeException e) {
             DiskIo.closeAfter(e, file);
+            if (!recycled) {
+                DiskIo.deleteAfter(e, place.disk(), blank.name());
+            }
             throw e;
         }
     }

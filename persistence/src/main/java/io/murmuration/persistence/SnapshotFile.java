@@ -1,6 +1,7 @@
 package io.murmuration.persistence;
 
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -111,7 +112,16 @@ final class SnapshotFile {
         if (prefix.getInt(8) != VERSION) {
             throw new DamagedSnapshotException(path, 8, "it has format version " + prefix.getInt(8) + ".");
         }
-        return decodeHead(head, PREFIX_BYTES + (long) headBytes);
+        Head decoded;
+        try {
+            decoded = decodeHead(head, PREFIX_BYTES + (long) headBytes);
+        } catch (BufferUnderflowException e) {
+            throw new DamagedSnapshotException(path, PREFIX_BYTES, "the fields of the head do not fit its length.");
+        }
+        if (head.hasRemaining() || decoded.stateBytes() < 0) {
+            throw new DamagedSnapshotException(path, PREFIX_BYTES, "the head is malformed.");
+        }
+        return decoded;
     }
 
     /** Reads and checks a whole snapshot. */
@@ -206,8 +216,7 @@ final class SnapshotFile {
         if (head.get() != 0) {
             int serializerId = head.getInt();
             String manifest = Checkpoint.readName(head);
-            byte[] bytes = new byte[head.getInt()];
-            head.get(bytes);
+            byte[] bytes = Checkpoint.readBytes(head);
             metadata = new StoredObject(serializerId, manifest, bytes);
         }
         SnapshotState state = new SnapshotState(head.get() != 0, head.getInt(), Checkpoint.readName(head), List.of());

@@ -54,7 +54,7 @@ final class SnapshotFolder {
     /** Lists the snapshots in a folder and removes what was never finished. */
     static SnapshotFolder open(Disk disk, Path folder, Supplier<? extends Checksum> checksums) throws IOException {
         SnapshotFolder snapshots = new SnapshotFolder(disk, folder, checksums);
-        for (String name : disk.list(folder)) {
+        for (String name : VolumeEntries.listWithout(disk, folder)) {
             if (name.endsWith(UNFINISHED_SUFFIX)) {
                 disk.delete(folder.resolve(name));
             } else {
@@ -146,7 +146,7 @@ final class SnapshotFolder {
             }
             disk.rename(temporary, target);
         } catch (IOException | RuntimeException e) {
-            removeUnfinished(temporary, e);
+            DiskIo.deleteAfter(e, disk, temporary);
             throw e;
         }
         force(() -> disk.forceFolder(folder), folder);
@@ -235,16 +235,6 @@ final class SnapshotFolder {
                 LOG.error("[snapshots] {}", reason.getMessage(), e);
             }
             throw e;
-        }
-    }
-
-    private void removeUnfinished(Path temporary, Exception failure) {
-        try {
-            if (disk.exists(temporary)) {
-                disk.delete(temporary);
-            }
-        } catch (IOException e) {
-            failure.addSuppressed(e);
         }
     }
 

@@ -56,6 +56,7 @@ final class Storage implements AutoCloseable {
                             + ". Stop the other process, or set murmuration.data-dir to a folder of this node's own.",
                     e);
         } catch (IOException e) {
+            DiskSpace.refuseIfFull(disk, absolute, SegmentWriter.bytesToStart(settings, new JournalIndex(), null), e);
             throw new StorageException(
                     "The data folder " + absolute + " cannot be used (" + e
                             + "). Give this user the right to read and write it, make room on its disk, or set"

@@ -1,0 +1,59 @@
+package io.murmuration.persistence;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Explains a start that failed because the disk is full. */
+final class DiskSpace {
+    /** Room for the directories, {@code node.id} and the rounding of files to whole blocks. */
+    private static final long RESERVE_BYTES = 64 << 10;
+
+    private static final long MIB = 1 << 20;
+
+    private DiskSpace() {}
+
+    /** Whether the file system reports less free space than a start needs that writes so many bytes. */
+    static boolean isShort(Disk disk, Path folder, long bytes) {
+        long free = disk.usableBytes(folder);
+        return free >= 0 && free < bytes + RESERVE_BYTES;
+    }
+
+    /**
+     * Throws a refusal with the needed and the free space if lack of space explains a failure. Call it after temporary
+     * files were deleted.
+     *
+     * @param folder the directory that could not be written, which need not exist
+     * @param bytes how much the start writes there
+     */
+    static void refuseIfFull(Disk disk, Path folder, long bytes, IOException failure) {
+        Path parent = folder.getParent();
+        Path existing = disk.usableBytes(folder) >= 0 || parent == null ? folder : parent;
+        // The message is all that Java keeps of errno, and it may be translated.
+        String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
+        boolean saysFull =
+                Stream.of("no space left", "not enough space", "quota").anyMatch(message::contains);
+        boolean isShort = isShort(disk, existing, bytes);
+        if (failure instanceof AccessDeniedException || !(saysFull || isShort)) {
+            return;
+        }
+        long needed = bytes + RESERVE_BYTES;
+        long free = disk.usableBytes(existing);
+        String remedy = isShort
+                ? "Free at least " + size(needed - free) + " more, or enlarge the volume"
+                : "Free space or inodes, or raise this user's quota";
+        throw new StorageException(
+                "The directory " + folder + " cannot be used because its disk is full (" + failure.getMessage()
+                        + "). The start needs " + size(needed) + " of free space, and "
+                        + (free < 0 ? "the file system does not report how much is" : size(free) + " are")
+                        + " available. " + remedy + ", then start the node again. No data was lost; do not delete"
+                        + " files in the data directory.",
+                failure);
+    }
+
+    private static String size(long bytes) {
+        return String.format(Locale.ROOT, "%,d bytes (%.1f MiB)", bytes, (double) bytes / MIB);
+    }
+}
