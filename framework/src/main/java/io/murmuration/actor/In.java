@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 final class In {
     private static final long ARRAY_BYTES_MAX = Integer.MAX_VALUE - 8;
 
+    /** Far more than any format needs. Unbounded nesting would overflow the stack, which terminates the JVM. */
+    private static final int DEPTH_MAX = 16;
+
+    /** A longer list grows as its elements are read: in a large snapshot a wrong count can be in the billions. */
+    private static final int PRESIZED_MAX = 1_024;
+
     private final @Nullable Blocks blocks;
     private final List<String> remembered = new ArrayList<>(4);
     private ByteBuffer buffer;
@@ -27,6 +33,7 @@ final class In {
 
     private long behind;
     private int version;
+    private int depth;
 
     In(ByteBuffer buffer) {
         this.buffer = buffer;
@@ -152,10 +159,14 @@ final class In {
 
     <T> List<T> list(Format.Reader<T> reader) {
         int size = elements();
-        List<T> values = new ArrayList<>(size);
+        if (++depth > DEPTH_MAX) {
+            throw new MalformedException("Lists are nested more than " + DEPTH_MAX + " deep" + at());
+        }
+        List<T> values = new ArrayList<>(Math.min(size, PRESIZED_MAX));
         for (int i = 0; i < size; i++) {
             values.add(reader.read(this));
         }
+        depth--;
         return values;
     }
 

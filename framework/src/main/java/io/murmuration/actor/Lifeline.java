@@ -8,6 +8,7 @@ import java.net.SocketOption;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import jdk.net.ExtendedSocketOptions;
@@ -56,6 +57,10 @@ final class Lifeline extends AbstractActor {
             ExtendedSocketOptions.TCP_KEEPINTERVAL, 10,
             ExtendedSocketOptions.TCP_KEEPCOUNT, 3);
 
+    /** No kernel gives up on a connection attempt before its first retransmission. */
+    private static final Duration KERNEL_TIMEOUT_MIN = Duration.ofSeconds(1);
+
+    private final long startedAt = System.nanoTime();
     private final InetSocketAddress remote;
     private final Duration patience;
     private final Consumer<News> told;
@@ -119,8 +124,22 @@ final class Lifeline extends AbstractActor {
     }
 
     private void failed(Tcp.CommandFailed failed) {
-        boolean refused = failed.cause().exists(cause -> cause instanceof ConnectException);
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - startedAt);
+        boolean refused = failed.cause().exists(cause -> isRefusal(cause, elapsed));
         end(refused ? News.REFUSED : News.FAILED);
+    }
+
+    /**
+     * Whether the other machine answered that nothing listens. Timeouts are {@link ConnectException}s too: Pekko's are
+     * subclasses, and the kernel's differs only in a message that may be translated, and in the time that it takes.
+     */
+    static boolean isRefusal(Throwable cause, Duration elapsed) {
+        if (!cause.getClass().equals(ConnectException.class)) {
+            return false;
+        }
+        String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+        return message.contains("refused")
+                || (!message.contains("timed out") && elapsed.compareTo(KERNEL_TIMEOUT_MIN) < 0);
     }
 
     /** In order, and not as if it had broken. */

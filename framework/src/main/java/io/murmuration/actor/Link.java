@@ -1,10 +1,11 @@
 package io.murmuration.actor;
 
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SelectionKey;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,6 +19,9 @@ import org.slf4j.LoggerFactory;
  * connection's buffer and writes to the socket on its own thread; what the socket does not take at once leaves when it
  * does. What is received is handed out on the thread of the {@link Loop}. The first frame each way is a greeting; an
  * empty frame asks whether the other side is there, and one of one byte answers.
+ *
+ * <p>Until {@link #open} a link holds two heap buffers of about 1 KiB, accepts nothing but a greeting, and has a
+ * deadline that received bytes do not extend: anything may connect to the port.
  */
 final class Link {
     /** Longer frames are refused: Artery's are no longer than 256 KiB by default. */
@@ -45,16 +49,16 @@ final class Link {
     /** Who is at the other end, once it has been greeted. Only the loop's thread sets it. */
     volatile Links.@Nullable Other other;
 
-    private final SocketChannel channel;
+    private final ByteChannel channel;
     private final Runnable changed;
 
     // Of the loop's thread.
-    private ByteBuffer in = ByteBuffer.allocateDirect(BUFFER);
+    private ByteBuffer in = ByteBuffer.allocate(LENGTH + LinkGreeting.BYTES_MAX);
     private long heardAt = System.nanoTime();
     private boolean asked;
 
     // Guarded by this.
-    private ByteBuffer out = ByteBuffer.allocateDirect(BUFFER);
+    private ByteBuffer out = ByteBuffer.allocate(LENGTH + LinkGreeting.BYTES_MAX);
     private boolean writing;
     /** One for each loop that has sent something. */
     private final Map<Loop, Turn> turns = new HashMap<>();
@@ -76,7 +80,7 @@ final class Link {
      * @param channel not blocking
      * @param changed run, on any thread, when {@link #interest} or {@link #isClosed} has changed
      */
-    Link(SocketChannel channel, Runnable changed) {
+    Link(ByteChannel channel, Runnable changed) {
         this.channel = channel;
         this.changed = changed;
     }
@@ -220,6 +224,13 @@ final class Link {
 
     // ---- the loop's thread
 
+    /** The handshake is complete: from now on the link carries messages. */
+    synchronized void open(Links.Other peer) {
+        out = ByteBuffer.allocateDirect(BUFFER).put(out.flip());
+        heardAt = System.nanoTime();
+        other = peer;
+    }
+
     /** The socket takes more. */
     synchronized void writable() {
         if (!closed) {
@@ -252,16 +263,21 @@ final class Link {
     }
 
     private synchronized void heard() {
-        heardAt = System.nanoTime();
-        unanswered = false;
-        asked = false;
+        if (other != null) {
+            heardAt = System.nanoTime();
+            unanswered = false;
+            asked = false;
+        }
     }
 
     private void handOut(Frames frames) throws IOException {
         while (in.remaining() >= LENGTH) {
             int length = in.getInt(in.position());
-            if (length < 0 || length > FRAME_MAX || (other == null && length > BUFFER)) {
-                throw new IOException("a frame of " + length + " bytes");
+            int min = other == null ? 2 : 0;
+            int max = other == null ? LinkGreeting.BYTES_MAX : FRAME_MAX;
+            if (length < min || length > max) {
+                throw new ProtocolException("A frame has a length of " + length + " bytes; " + min + " to " + max
+                        + " are allowed " + (other == null ? "before" : "after") + " the handshake.");
             }
             if (in.remaining() < LENGTH + length) {
                 return;
@@ -276,14 +292,23 @@ final class Link {
         }
     }
 
-    /** Behind what is there of a frame. */
+    /** The buffer grows with the bytes that have arrived, not with the length that a frame claims. */
     private void makeRoom() {
-        int needed = in.remaining() < LENGTH ? 0 : LENGTH + in.getInt(in.position());
-        if (needed > in.capacity()) {
-            in = ByteBuffer.allocateDirect(Integer.highestOneBit(needed) << 1).put(in);
+        if (other != null && in.capacity() < BUFFER) {
+            in = ByteBuffer.allocateDirect(BUFFER).put(in);
+        } else if (in.remaining() == in.capacity()) {
+            in = ByteBuffer.allocateDirect(Math.min(2 * in.capacity(), LENGTH + FRAME_MAX))
+                    .put(in);
+        } else if (in.position() == 0) {
+            in.position(in.limit()).limit(in.capacity());
         } else {
             in.compact();
         }
+    }
+
+    /** The memory that its buffers take. */
+    synchronized int bufferBytes() {
+        return in.capacity() + out.capacity();
     }
 
     /**

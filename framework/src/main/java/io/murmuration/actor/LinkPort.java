@@ -2,6 +2,7 @@ package io.murmuration.actor;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -9,6 +10,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -24,13 +26,11 @@ final class LinkPort {
     /** So long a greeting, and the answer to whether the other end is there, may take. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** "MURM", and the version of what is said. */
-    private static final long FORM = 0x4D55524D_0000_0001L;
+    /** The most accepted connections that have not completed the handshake. */
+    static final int STRANGERS_MAX = 64;
 
-    private static final int GREETING_MAX = 1_024;
-
-    /** So many may have connected and not said who they are. */
-    private static final int STRANGERS_MAX = 64;
+    /** The kernel drops connection attempts beyond this, and a peer would retry only after a second. */
+    private static final int BACKLOG = 1_024;
 
     private final Links links;
     private final String self;
@@ -39,6 +39,8 @@ final class LinkPort {
     private final SelectionKey listening;
     private final Acceptor acceptor;
     private final Set<Call> calls = new HashSet<>();
+    /** Accepted connections that have not completed the handshake, oldest first. */
+    private final Set<Call> strangers = new LinkedHashSet<>();
     /** Who was connected with from here, by Artery's address. */
     private final Map<String, Place> reached = new HashMap<>();
 
@@ -66,7 +68,7 @@ final class LinkPort {
         this.acceptor = acceptor;
         this.server = ServerSocketChannel.open();
         try {
-            server.bind(bind);
+            server.bind(bind, BACKLOG);
             server.configureBlocking(false);
             listening = loop.register(server, SelectionKey.OP_ACCEPT, key -> accept());
         } catch (IOException | RuntimeException e) {
@@ -131,15 +133,25 @@ final class LinkPort {
             if (channel == null) {
                 return;
             }
-            if (calls.stream().filter(call -> call.link.other == null).count() < STRANGERS_MAX) {
-                begin(channel, null);
-            } else {
-                channel.close();
+            // A peer greets at once, so the oldest is the least likely to be one. Refusing the newest instead would
+            // let idle connections keep peers out.
+            if (strangers.size() >= STRANGERS_MAX) {
+                strangers.iterator().next().end();
             }
+            admit(channel);
         } catch (IOException e) {
             // Who has connected waits on, and without a free file descriptor the loop would try that all the time.
             listen(0);
             LOG.warn("Cannot take a connection, and tries again in a second: {}", e.getMessage());
+        }
+    }
+
+    private void admit(SocketChannel channel) {
+        try {
+            strangers.add(begin(channel, null));
+        } catch (IOException e) {
+            // A probe that was reset already is no reason to stop accepting.
+            LOG.debug("Cannot set up an accepted connection", e);
         }
     }
 
@@ -224,7 +236,14 @@ final class LinkPort {
                     link.readable(this::read);
                 }
             } catch (IOException | RuntimeException e) {
-                LOG.debug("{} ends", link, e);
+                if (e instanceof ProtocolException && link.other != null) {
+                    LOG.warn(
+                            "{} is closed and will be reopened: {} If this recurs, check the network between the nodes.",
+                            link,
+                            e.getMessage());
+                } else {
+                    LOG.debug("{} ends", link, e);
+                }
                 end();
             }
         }
@@ -262,12 +281,9 @@ final class LinkPort {
                 links.received(frame);
                 return;
             }
-            In in = new In(frame);
-            if (in.fixed() != FORM || !in.uuid().equals(dialled == null ? links.token : dialled.token())) {
-                throw new IOException("It was greeted as somebody else.");
-            }
-            String speaker = in.text();
-            in.end();
+            String speaker = LinkGreeting.decode(frame, dialled == null ? links.token : dialled.token())
+                    .speaker();
+            strangers.remove(this);
             if (dialled == null) {
                 link.frame(greeting(links.token));
             } else {
@@ -283,18 +299,12 @@ final class LinkPort {
         }
 
         private byte[] greeting(UUID token) {
-            ByteBuffer greeting = ByteBuffer.allocate(GREETING_MAX);
-            Out out = Out.into(greeting);
-            out.fixed(FORM);
-            out.uuid(token);
-            out.text(self);
-            byte[] bytes = new byte[greeting.position()];
-            greeting.flip().get(bytes);
-            return bytes;
+            return new LinkGreeting(token, self).encode();
         }
 
         void end() {
             calls.remove(this);
+            strangers.remove(this);
             links.closed(link);
             link.close();
             key.cancel();

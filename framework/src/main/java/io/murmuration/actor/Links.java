@@ -1,7 +1,8 @@
 package io.murmuration.actor;
 
-import java.io.IOException;
 import java.io.NotSerializableException;
+import java.net.ProtocolException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
@@ -102,7 +103,7 @@ final class Links {
     /** A connection is there. */
     void opened(String address, Link link) {
         Other other = other(address);
-        link.other = other;
+        link.open(other);
         other.link = link;
     }
 
@@ -114,16 +115,27 @@ final class Links {
         }
     }
 
-    /** Hands a message out. What cannot be read is lost, as it is with Artery. */
-    void received(ByteBuffer frame) throws IOException {
-        In in = new In(frame);
-        byte[] path = new byte[in.octet()];
-        frame.get(path);
-        ActorRef<? super Wire> actor = behind.get(new String(path, StandardCharsets.UTF_8));
+    /**
+     * Hands a message out. A message that cannot be read is lost, as it is with Artery.
+     *
+     * @throws ProtocolException if the frame does not begin with a path and a manifest
+     */
+    void received(ByteBuffer frame) throws ProtocolException {
+        ActorRef<? super Wire> actor;
+        String manifest;
+        try {
+            In in = new In(frame);
+            byte[] path = new byte[in.octet()];
+            frame.get(path);
+            actor = behind.get(new String(path, StandardCharsets.UTF_8));
+            manifest = in.text();
+        } catch (MalformedException | BufferUnderflowException e) {
+            throw new ProtocolException(
+                    "A frame of " + frame.limit() + " bytes does not begin with a path and a manifest.");
+        }
         if (actor == null) {
             return;
         }
-        String manifest = in.text();
         try {
             actor.tell(WireSerializer.read(frame, manifest));
         } catch (NotSerializableException e) {

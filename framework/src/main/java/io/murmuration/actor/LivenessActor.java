@@ -26,10 +26,7 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
     /** Its name below {@code /system/murmuration}: no group can have it. */
     static final String NAME = "~liveness";
 
-    /**
-     * So long an attempt may take: less than any kernel tries by itself, so that what it calls a failed connection
-     * within that time is one that was refused.
-     */
+    /** The longest that an attempt may take. One that times out proves nothing. */
     private static final Duration PATIENCE = Duration.ofMillis(900);
 
     /** What is said to a LivenessActor. */

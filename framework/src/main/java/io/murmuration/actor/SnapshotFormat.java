@@ -41,7 +41,19 @@ final class SnapshotFormat {
      * @throws MalformedException if the bytes do not fit
      */
     static Snapshot fromBlocks(Blocks blocks) {
-        In in = new In(blocks);
+        return wellFormed(SnapshotFormat::read, new In(blocks));
+    }
+
+    /** The model's constructors reject impossible values with exceptions of their own. */
+    private static <T> T wellFormed(Format.Reader<T> reader, In in) {
+        try {
+            return reader.read(in);
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new MalformedException("The snapshot holds an impossible value: " + e.getMessage());
+        }
+    }
+
+    private static Snapshot read(In in) {
         int version = version(in);
         StoredForms.SnapshotHead head = behindVersion(in);
         long time = in.signed();
@@ -64,7 +76,7 @@ final class SnapshotFormat {
     /** What the bytes of a snapshot begin with. */
     static StoredForms.SnapshotHead head(In in) {
         int unused = version(in);
-        return behindVersion(in);
+        return wellFormed(SnapshotFormat::behindVersion, in);
     }
 
     private static int version(In in) {

@@ -8,6 +8,8 @@ import io.murmuration.core.model.NodeRpc;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -17,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -227,6 +230,33 @@ class LinkPortTest {
         }
         assertThat(b.send(A, wire("to nobody"))).isFalse();
         connect();
+    }
+
+    @Test
+    void idleConnectionsTakeNoDirectMemoryAndKeepNoPeerOut() throws Exception {
+        BufferPoolMXBean direct = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .findFirst()
+                .orElseThrow();
+        long before = direct.getTotalCapacity();
+        List<Socket> idle = new ArrayList<>();
+        try {
+            for (int i = 0; i < 3 * LinkPort.STRANGERS_MAX; i++) {
+                idle.add(new Socket(InetAddress.getLoopbackAddress(), b.at().getPort()));
+            }
+
+            try (Socket peer = new Socket(InetAddress.getLoopbackAddress(), b.at().getPort())) {
+                peer.getOutputStream().write(frame(new LinkGreeting(b.links.token, A).encode()));
+
+                assertThat(closed(peer)).as("closed instead of greeted").isFalse();
+            }
+            assertThat(closed(idle.get(0))).isTrue();
+            assertThat(direct.getTotalCapacity() - before).isLessThan(4 << 20);
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
     }
 
     @Test

@@ -2,14 +2,18 @@ package io.murmuration.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.NoRouteToHostException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -69,6 +73,60 @@ final class LivenessActorTest {
         for (int told = 0; told < 3; told++) {
             election.expectMessage(LONG, new ElectionMessage.Gone("n2"));
         }
+    }
+
+    @Test
+    void aConnectTimeoutIsNoProofThatAProcessIsGone() throws IOException {
+        server.close();
+        server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        server.setSoTimeout(LONG_MILLIS);
+        address = Optional.of("127.0.0.1:" + server.getLocalPort());
+        near("n2");
+        Socket connection = server.accept();
+        List<Socket> backlog = new ArrayList<>();
+        try {
+            assumeTrue(fillBacklog(backlog), "this kernel refuses connections when a backlog is full");
+
+            connection.close();
+
+            election.expectNoMessage(T.multipliedBy(5));
+        } finally {
+            for (Socket socket : backlog) {
+                socket.close();
+            }
+        }
+    }
+
+    /** Connects until an attempt times out, as it does with an overloaded or partitioned node. */
+    private boolean fillBacklog(List<Socket> backlog) throws IOException {
+        while (backlog.size() < 200) {
+            Socket socket = new Socket();
+            backlog.add(socket);
+            try {
+                socket.connect(server.getLocalSocketAddress(), (int) T.toMillis());
+            } catch (SocketTimeoutException full) {
+                return true;
+            } catch (ConnectException refused) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    @Test
+    void tellsARefusalFromTheKernelsTimeoutInAnyLanguage() {
+        Duration soon = Duration.ofMillis(3);
+
+        assertThat(Lifeline.isRefusal(new ConnectException("Connection refused"), LONG))
+                .isTrue();
+        assertThat(Lifeline.isRefusal(new ConnectException("Verbindungsaufbau abgelehnt"), soon))
+                .isTrue();
+        assertThat(Lifeline.isRefusal(new ConnectException("Connection timed out"), soon))
+                .isFalse();
+        assertThat(Lifeline.isRefusal(new ConnectException("Die Wartezeit ist abgelaufen"), LONG))
+                .isFalse();
+        assertThat(Lifeline.isRefusal(new NoRouteToHostException("No route to host"), soon))
+                .isFalse();
     }
 
     @Test

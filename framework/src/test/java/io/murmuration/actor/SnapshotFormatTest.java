@@ -12,6 +12,8 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Snapshot;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,12 +85,17 @@ class SnapshotFormatTest {
 
     @Test
     void writesAndReadsTheGoldenBytes() {
+        new CodecGoldens("snapshot", new Goldens()).check(samples(), Object::getClass);
+    }
+
+    /** A sample of each version and feature: the golden files and the fuzz test start from these. */
+    private static Map<String, Snapshot> samples() {
         Map<String, Snapshot> samples = new LinkedHashMap<>();
         samples.put("Snapshot with all that there can be", FULL);
         samples.put("Snapshot of an empty machine", EMPTY);
         samples.put("Snapshot after an activation", at(WireSamples.ACTIVATED));
 
-        new CodecGoldens("snapshot", new Goldens()).check(samples, Object::getClass);
+        return samples;
     }
 
     private static Snapshot at(Members members) {
@@ -194,6 +201,35 @@ class SnapshotFormatTest {
                 .isInstanceOf(Blocks.TooLargeException.class)
                 .hasMessageContaining("murmuration.snapshot-bytes-max (" + (size - 1) + ")")
                 .hasMessageContaining("split the state");
+    }
+
+    @Test
+    void damagedBytesAreReadOrRefusedWithoutAllocatingMuch() {
+        Fuzz fuzz = new Fuzz();
+        List<byte[]> valid = samples().values().stream()
+                .map(sample -> SnapshotFormat.toBlocks(sample, MAX).joined())
+                .toList();
+        for (int i = 0; i < 15_000; i++) {
+            byte[] bytes = fuzz.damage(fuzz.oneOf(valid));
+            int cut = fuzz.random().nextInt(bytes.length);
+            Blocks blocks = Blocks.of(Arrays.copyOf(bytes, cut), Arrays.copyOfRange(bytes, cut, bytes.length));
+
+            fuzz.check(MalformedException.class, 1 << 20, () -> SnapshotFormat.fromBlocks(blocks));
+            fuzz.check(MalformedException.class, 1 << 20, () -> SnapshotFormat.head(new In(ByteBuffer.wrap(bytes))));
+        }
+        fuzz.requireBothOutcomes();
+    }
+
+    /** With a large state behind it, a huge count is not ruled out by the number of bytes that are left. */
+    @Test
+    void aHugeCountInALargeSnapshotAllocatesLittle() {
+        byte[] block = new byte[Blocks.BLOCK_BYTES];
+        Arrays.fill(block, (byte) 0xFF);
+        ByteBuffer count = ByteBuffer.allocate(16);
+        Out.into(count).number(3L * block.length);
+        In in = new In(Blocks.of(Arrays.copyOf(count.array(), count.position()), block, block, block));
+
+        new Fuzz().check(MalformedException.class, 1 << 20, () -> in.list(In::number));
     }
 
     private static EncodedState state(Encoded encoded) {
