@@ -46,8 +46,9 @@ public abstract sealed class NotAppliedException extends MurmurationException {
 
     /**
      * The session in which this node asks had ended before the command was applied: it had been idle for an hour of the
-     * log's time, or 10,000 others were used since. The group refused the command; a new session is being opened. Where
-     * an earlier copy of the command may have been applied, {@link OutcomeUnknownException} is said instead.
+     * log's time, or 10,000 others were used since. The group refused the command, and its deadline passed before the
+     * automatic retry in a new session could be applied. Where an earlier copy of the command may have been applied, it
+     * is not retried and fails with {@link OutcomeUnknownException} instead.
      */
     public static final class SessionEnded extends NotAppliedException {
         private static final long serialVersionUID = 1L;

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * The client's side of one session at a time (§8, thesis 6.3): "The solution is for clients to assign unique serial
  * numbers to every command." Mutable. A command that has left keeps its session and serial whatever is retried; <em>not
  * applied</em> is said of it only if no copy left or each one that left was surely refused. A session lives as long as
- * this life of the Gateway, and if the Machine no longer knows it, the next one belongs to a new life [B2].
+ * this life of the Gateway, and if the Machine no longer knows it, the next one belongs to a new life [B2]. Commands
+ * that were surely not applied are then retried in the new session, in the order in which they were asked.
  */
 final class Commands {
     /**
@@ -203,21 +204,30 @@ final class Commands {
 
     private void settle(Pending command, Outcome outcome, long now, List<Effect> out) {
         inFlight.answered(command, now);
+        if (outcome.reply() instanceof Reply.SessionUnknown) {
+            refusedWithItsSession(command, now, out);
+            return;
+        }
         remove(command);
         if (outcome.reply() instanceof Reply.Forgotten) {
             unknown(command, now, "the group no longer remembers it", out);
-        } else if (outcome.reply() instanceof Reply.SessionUnknown) {
-            refusedWithItsSession(command, now, out);
         } else {
             out.add(new Effect.Answer(command.request.number(), outcome.index(), outcome.reply()));
         }
     }
 
-    /** This copy was not applied, and none that is committed later will be; an earlier one may have been. */
+    /**
+     * This copy was not applied, and none that is committed later will be; an earlier one may have been. If there was
+     * no other, the command stays in the backlog until {@link #lose} moves it to the next session.
+     */
     private void refusedWithItsSession(Pending command, long now, List<Effect> out) {
         if (command.copies.oneAtMost()) {
-            fail(command, Failure.SESSION_ENDED, Sentences.sessionEnded(settings.group(), command), out);
+            inFlight.land(command);
+            command.copies.onlyOneRefused();
+            command.refusal = null;
+            command.sessionEnded = Sentences.sessionEnded(settings.group(), command);
         } else {
+            remove(command);
             unknown(command, now, "the session had ended when the last of them was applied", out);
         }
     }
@@ -273,7 +283,8 @@ final class Commands {
     }
 
     /**
-     * The Machine does not know the session: what left is unknown, what did not goes on in the session of a new life.
+     * The Machine does not know the session. A command that may have been applied is unknown: a new session could not
+     * recognize it as a duplicate. All others go on in the session of a new life.
      */
     void lose(long now, List<Effect> out) {
         if (session != 0) {
@@ -290,11 +301,8 @@ final class Commands {
         for (Pending command : all) {
             if (command.copies.mayTakeEffect()) {
                 unknown(command, now, "the session has ended meanwhile", out);
-            } else if (command.session != 0) {
-                fail(command, Failure.SESSION_ENDED, Sentences.sessionEnded(settings.group(), command), out);
             } else {
-                command.serial = nextSerial++;
-                backlog.add(command);
+                backlog.add(command.inNextSession(nextSerial++));
             }
         }
     }
@@ -337,6 +345,9 @@ final class Commands {
             Duration after = settings.retryAfter(calmings);
             String sentence = Sentences.leaderOverloaded(group, request, search, now, after);
             return new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after);
+        }
+        if (command.sessionEnded != null && search.known()) {
+            return new Effect.Fail(request.number(), Failure.SESSION_ENDED, command.sessionEnded);
         }
         String sentence = search.known() && !inFlight.isEmpty()
                 ? Sentences.behindOthers(group, request, search, now)

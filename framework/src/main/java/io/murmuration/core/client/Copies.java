@@ -36,6 +36,11 @@ final class Copies {
         open = LongStream.of(open).filter(other -> other != batch).toArray();
     }
 
+    /** The only copy that may have been appended (see {@link #oneAtMost}) was committed, and refused by the Machine. */
+    void onlyOneRefused() {
+        open = NONE;
+    }
+
     /** Whether a copy may have been appended, or may still be. */
     boolean mayTakeEffect() {
         return countLost || open.length > 0;

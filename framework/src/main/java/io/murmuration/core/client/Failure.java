@@ -8,7 +8,7 @@ public enum Failure {
     NO_LEADER,
     /** The leader does not know the type of the command. */
     UNSUPPORTED,
-    /** The session had ended before the only copy that may have been appended was applied: it was refused. */
+    /** The command was refused because its session had ended, and the deadline passed before a retry was applied. */
     SESSION_ENDED,
     /** The group is being stopped on this node, or the replica that a read needs does not run. */
     CLOSED,

@@ -12,8 +12,8 @@ final class Pending {
     final Encoded command;
     final Copies copies = new Copies();
 
-    /** Its number in the session. A command that has left keeps it for ever. */
-    long serial;
+    /** Its number in the session. */
+    final long serial;
     /** The session in which it left, or 0. */
     long session;
     /** When the first copy left; meaningless before. */
@@ -34,11 +34,21 @@ final class Pending {
     /** Why it was refused last, or null. */
     @Nullable
     Refusal refusal;
+    /** The error at its deadline if the group has refused it because its session had ended, or null. */
+    @Nullable
+    String sessionEnded;
 
     Pending(Request request, Encoded command, long serial) {
         this.request = request;
         this.command = command;
         this.serial = serial;
+    }
+
+    /** The same request under a serial of the next session. Only for a command of which no copy may take effect. */
+    Pending inNextSession(long nextSerial) {
+        Pending next = new Pending(request, command, nextSerial);
+        next.sessionEnded = sessionEnded;
+        return next;
     }
 
     /** One message on its way to the node that is being asked, with its commands. Mutable. */

@@ -50,6 +50,7 @@ class ClientPropertyTest {
                 .allSatisfy(count -> assertThat(count).isGreaterThan(SEEDS_PER_BLOCK / 2));
         assertThat(tally.unknownButApplied).isGreaterThan(SEEDS_PER_BLOCK);
         assertThat(tally.refusedAfterLeaving).isGreaterThan(SEEDS_PER_BLOCK);
+        assertThat(tally.retriedInNewSession).isGreaterThan(SEEDS_PER_BLOCK);
     }
 
     private static final class Tally {
@@ -59,6 +60,7 @@ class ClientPropertyTest {
         int sessionsRenewed;
         int unknownButApplied;
         int refusedAfterLeaving;
+        int retriedInNewSession;
         final Map<Failure, Integer> failures = new TreeMap<>();
     }
 
@@ -234,7 +236,13 @@ class ClientPropertyTest {
                 for (ClientRpc.Proposal each : propose.proposals()) {
                     Identity identity = new Identity(propose.life(), propose.session(), each.serial());
                     long number = Long.parseLong(each.command().manifest());
-                    assertThat(identities.putIfAbsent(number, identity)).isIn(null, identity);
+                    Identity before = identities.put(number, identity);
+                    if (before != null && !before.equals(identity)) {
+                        // The group cannot recognize a retry in a new session as a duplicate.
+                        assertThat(identity.life()).isNotEqualTo(before.life());
+                        assertThat(effects).as("retried in a new session").doesNotContainKey(number);
+                        tally.retriedInNewSession++;
+                    }
                     assertThat(commandOf.putIfAbsent(identity, number)).isIn(null, number);
                     assertThat(open).as("sent after its end").containsKey(number);
                     assertThat(each.serial()).isGreaterThan(former);

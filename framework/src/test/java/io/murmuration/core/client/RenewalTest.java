@@ -1,5 +1,6 @@
 package io.murmuration.core.client;
 
+import static io.murmuration.core.client.Driver.commandOf;
 import static io.murmuration.core.client.Driver.serials;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -108,33 +109,85 @@ class RenewalTest {
     }
 
     @Test
-    void saysNotAppliedIfTheOnlyCopyWasRefusedWithItsSession() {
+    void retriesInANewSessionIfTheOnlyCopyWasRefusedWithItsSession() {
         long number = driver.ask(LONG);
-        Propose propose = driver.sent(Propose.class);
+        Propose refused = driver.sent(Propose.class);
 
-        driver.outcome("n2", propose, 2, new Reply.SessionUnknown());
+        driver.outcome("n2", refused, 2, new Reply.SessionUnknown());
 
+        Propose retry = reopen("n2", 95);
+        assertThat(retry.life()).isNotEqualTo(refused.life());
+        assertThat(retry.session()).isEqualTo(95);
+        driver.outcome("n2", retry, 1);
+        assertThat(driver.take()).containsExactly(new Effect.Answer(number, 101, new Reply.Replied(Driver.COMMAND)));
         assertThat(driver.client.wakeAt()).isEqualTo(Long.MAX_VALUE);
-        Effect.Fail fail = driver.failed();
-        assertThat(fail.number()).isEqualTo(number);
-        assertThat(fail.failure()).isEqualTo(Failure.SESSION_ENDED);
-        assertThat(fail.sentence())
-                .contains("Session 40")
-                .contains("serial 2 was refused and not applied")
-                .contains("Ask again");
-        driver.ask(LONG);
-        assertThat(driver.sent(Open.class).life()).isNotEqualTo(propose.life());
     }
 
     @Test
-    void saysNotAppliedIfAllOtherCopiesWereSurelyRefused() {
+    void retriesIfAllOtherCopiesWereSurelyRefused() {
         driver.ask(LONG);
         driver.refuse("n2", driver.sent(Propose.class), Refusal.NOT_LEADER, "n3", true);
         Propose second = driver.sent(Propose.class);
 
         driver.outcome("n3", second, 2, new Reply.SessionUnknown());
 
-        assertThat(driver.failed().failure()).isEqualTo(Failure.SESSION_ENDED);
+        assertThat(serials(reopen("n3", 95))).containsExactly(1L);
+    }
+
+    @Test
+    void retriesACommandThatTheLeaderRefusedBeforeTheSessionEnded() {
+        driver.ask(commandOf(1), LONG);
+        Propose first = driver.sent(Propose.class);
+        driver.ask(commandOf(2), LONG);
+        driver.refuse("n2", driver.sent(Propose.class), Refusal.OVERLOADED, "n2", true);
+
+        driver.outcome("n2", first, 2, new Reply.SessionUnknown());
+        driver.pass(Driver.T);
+
+        assertThat(sizes(reopen("n2", 95))).containsExactly(1, 2);
+    }
+
+    @Test
+    void retriesAgainIfTheNewSessionEndsToo() {
+        driver.ask(LONG);
+        driver.outcome("n2", driver.sent(Propose.class), 2, new Reply.SessionUnknown());
+
+        driver.outcome("n2", reopen("n2", 95), 1, new Reply.SessionUnknown());
+
+        assertThat(reopen("n2", 99).session()).isEqualTo(99);
+    }
+
+    @Test
+    void lateAnswersOfTheEndedSessionDoNotTouchTheRetry() {
+        driver.ask(Driver.T);
+        Propose old = driver.sent(Propose.class);
+        driver.outcome("n2", old, 2, new Reply.SessionUnknown());
+        Propose retry = reopen("n2", 95);
+
+        driver.outcome("n2", old, 1, new Reply.SessionUnknown());
+        driver.answer(
+                "n2", new ClientRpc.Refused(old.life(), retry.batch(), List.of(1L), Refusal.NOT_LEADER, null, true));
+
+        assertThat(driver.take()).isEmpty();
+        driver.pass(Driver.T);
+        assertThat(driver.failed().failure()).isEqualTo(Failure.UNKNOWN);
+    }
+
+    @Test
+    void saysNotAppliedIfTheOnlyCopyWasRefusedWithItsSession() {
+        long number = driver.ask(Driver.T);
+        driver.outcome("n2", driver.sent(Propose.class), 2, new Reply.SessionUnknown());
+
+        driver.pass(Driver.T);
+
+        Effect.Fail fail = driver.failed();
+        assertThat(fail.number()).isEqualTo(number);
+        assertThat(fail.failure()).isEqualTo(Failure.SESSION_ENDED);
+        assertThat(fail.sentence())
+                .contains("The deadline passed before")
+                .contains("Session 40")
+                .contains("serial 2 was refused and not applied")
+                .contains("Ask again");
     }
 
     @Test
@@ -157,43 +210,29 @@ class RenewalTest {
         Propose both = driver.sent(Propose.class);
 
         driver.outcome("n2", both, 2, new Reply.SessionUnknown());
-        assertThat(driver.failed().failure()).isEqualTo(Failure.SESSION_ENDED);
+        assertThat(driver.take()).isEmpty();
         driver.pass(Driver.T.multipliedBy(2));
 
         assertThat(driver.failed().failure()).isEqualTo(Failure.UNKNOWN);
     }
 
-    /** The answers to many commands come in several messages. */
+    /** The answers come in several messages, in any order and doubled. The retry keeps the order of asking. */
     @Test
     void hearsWhatBecameOfAllThatLeftInASessionThatHasEnded() {
-        driver.ask(LONG);
+        driver.ask(commandOf(1), LONG);
         Propose first = driver.sent(Propose.class);
-        driver.ask(LONG);
+        driver.ask(commandOf(2), LONG);
         Propose second = driver.sent(Propose.class);
-        driver.outcome("n2", first, 2, new Reply.SessionUnknown());
-        assertThat(driver.failed().failure()).isEqualTo(Failure.SESSION_ENDED);
-        long later = driver.ask(LONG);
-        assertThat(driver.targets()).as("nothing leaves in it").isEmpty();
 
         driver.outcome("n2", second, 3, new Reply.SessionUnknown());
+        driver.outcome("n2", second, 3, new Reply.SessionUnknown());
+        driver.ask(commandOf(3), LONG);
+        assertThat(driver.targets()).as("nothing leaves in an ended session").isEmpty();
+        driver.outcome("n2", first, 2, new Reply.SessionUnknown());
 
-        List<Effect> effects = driver.take();
-        assertThat(effects)
-                .filteredOn(Effect.Fail.class::isInstance)
-                .extracting(fail -> ((Effect.Fail) fail).failure())
-                .containsExactly(Failure.SESSION_ENDED);
-        assertThat(effects)
-                .filteredOn(Effect.Send.class::isInstance)
-                .singleElement()
-                .satisfies(send -> {
-                    Open open = (Open) ((Effect.Send) send).rpc();
-                    assertThat(open.life()).isNotEqualTo(first.life());
-                    driver.answer("n2", new ClientRpc.Opened(open.life(), 95));
-                });
-        Propose next = driver.sent(Propose.class);
-        assertThat(serials(next)).containsExactly(1L);
-        driver.outcome("n2", next, 1);
-        assertThat(driver.take()).containsExactly(new Effect.Answer(later, 101, new Reply.Replied(Driver.COMMAND)));
+        Propose retry = reopen("n2", 95);
+        assertThat(serials(retry)).containsExactly(1L, 2L, 3L);
+        assertThat(sizes(retry)).containsExactly(1, 2, 3);
     }
 
     @Test
@@ -203,5 +242,22 @@ class RenewalTest {
         assertThat(List.of(0, 1, 2, 3, 4, 5, 1_000))
                 .extracting(refusals -> settings.retryAfter(refusals).toMillis())
                 .containsExactly(50L, 50L, 100L, 200L, 400L, 500L, 500L);
+    }
+
+    /**
+     * Checks that no request has failed, grants the session that the client asked for, and returns what it proposes.
+     */
+    private Propose reopen(String leader, long session) {
+        List<Effect> effects = driver.take();
+        assertThat(effects).noneMatch(Effect.Fail.class::isInstance);
+        driver.did(effects);
+        driver.answer(leader, new ClientRpc.Opened(driver.sent(Open.class).life(), session));
+        return driver.sent(Propose.class);
+    }
+
+    private static List<Integer> sizes(Propose propose) {
+        return propose.proposals().stream()
+                .map(each -> each.command().size() - commandOf(0).size())
+                .toList();
     }
 }
