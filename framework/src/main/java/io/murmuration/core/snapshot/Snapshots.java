@@ -38,6 +38,10 @@ public final class Snapshots {
     private final Serving serving;
     private @Nullable Held newest;
     private @Nullable Seeding seeding;
+    private @Nullable Replacement replacement;
+    /** Whether a snapshot of this node's Machine is being encoded or saved. */
+    private boolean taking;
+
     private long covered;
     private boolean tookForOthers;
     private long tookForOthersAt;
@@ -94,6 +98,7 @@ public final class Snapshots {
         if (holds(last.index())) {
             endTake(last.index());
         } else {
+            taking = true;
             out.emit(new Effect.Encode(image, last));
         }
         return out.take();
@@ -127,7 +132,7 @@ public final class Snapshots {
     public List<Effect> encodingFailed(EntryId last, String why) {
         out.warn("The snapshot at " + last + " is not kept: " + why + ".");
         failure = new SnapshotsView.Failure(last.index(), why);
-        out.emit(new Effect.TakeEnded(last.index(), false));
+        takeEnded(last.index(), false);
         return out.take();
     }
 
@@ -157,7 +162,7 @@ public final class Snapshots {
             intake.storeFailed(now);
         } else {
             failure = new SnapshotsView.Failure(index, "it could not be saved (" + why + "); check this node's disk");
-            out.emit(new Effect.TakeEnded(index, false));
+            takeEnded(index, false);
         }
         saveNext();
         return out.take();
@@ -227,7 +232,10 @@ public final class Snapshots {
             out.emit(new Effect.Lost(id));
             out.warn("The snapshot at " + held.last() + " can no longer be read here and another one is taken; look at"
                     + " this node's disk.");
-            out.emit(new Effect.TakeNow());
+            if (replacement == null) {
+                replacement = new Replacement(settings, out, id.index(), now);
+            }
+            replacement.wake(taking, now);
         }
         return out.take();
     }
@@ -302,12 +310,16 @@ public final class Snapshots {
         if (seeding != null) {
             seeding.wake(intake.busy(now), now);
         }
+        if (replacement != null) {
+            replacement.wake(taking, now);
+        }
         return out.take();
     }
 
     /** {@return when {@link #wake} is to be called, on the monotonic clock; {@link Long#MAX_VALUE} for never} */
     public long wakeAt() {
         long at = Deadline.earlier(intake.wakeAt(), serving.wakeAt());
+        at = replacement == null ? at : Deadline.earlier(at, replacement.askAt());
         return seeding == null ? at : Deadline.earlier(at, seeding.askAt());
     }
 
@@ -366,6 +378,9 @@ public final class Snapshots {
                     job.last(),
                     job.bytes().size());
         }
+        if (replacement != null && holds(replacement.index())) {
+            replacement = null;
+        }
         if (job.pulled()) {
             intake.stored();
         } else {
@@ -376,8 +391,13 @@ public final class Snapshots {
         }
     }
 
+    private void takeEnded(long index, boolean stored) {
+        taking = false;
+        out.emit(new Effect.TakeEnded(index, stored));
+    }
+
     private void endTake(long index) {
-        out.emit(new Effect.TakeEnded(index, true));
+        takeEnded(index, true);
         if (newest != null && newest.id().index() == index) {
             out.emit(new Effect.Compact(newest));
         }

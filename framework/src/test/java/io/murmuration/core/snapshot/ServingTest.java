@@ -291,6 +291,37 @@ class ServingTest {
     }
 
     @Test
+    void asksAgainWithGrowingPausesUntilTheReplacementIsDurable() {
+        pull(N2, OLD, 0);
+        core.loaded(OLD.id(), null, now);
+
+        for (int pause : List.of(1, 2, 4, 8, 8)) {
+            core.taken("image", NEW.last());
+            core.encoded(NEW.last(), SIX, SIX.checksum());
+            core.saveFailed(9, "no space", now);
+            now += pause * T;
+            assertThat(core.wake(now - 2)).isEmpty();
+            assertThat(core.wakeAt()).isNotEqualTo(Long.MAX_VALUE);
+            assertThat(core.wake(++now)).containsExactly(new Effect.TakeNow());
+        }
+        newer();
+
+        assertThat(core.wakeAt()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void asksForNoReplacementWhileOneIsBeingEncodedButAfterThatFails() {
+        pull(N2, OLD, 0);
+        core.loaded(OLD.id(), null, now);
+        core.taken("image", NEW.last());
+
+        assertThat(core.wake(now + 2 * T)).isEmpty();
+        core.encodingFailed(NEW.last(), "out of memory");
+
+        assertThat(core.wake(now + 4 * T)).containsExactly(new Effect.TakeNow());
+    }
+
+    @Test
     void keepsTheNewestWhenAnOlderOneCanNoLongerBeRead() {
         pull(N2, OLD, 0);
         newer();

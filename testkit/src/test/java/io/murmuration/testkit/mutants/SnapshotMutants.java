@@ -38,7 +38,7 @@ final class SnapshotMutants {
                         .patch(SNAPSHOTS, "Math.min(covered, newest.id().index())", "covered + 1")
                         .caughtByUnitTest(TESTS + "deletesOldOnesOnlyOnceTheLogCoversANewerOneThatIsDurable"),
                 Mutant.of("Machine not told of a failure", "rule Machine 6", "no other snapshot is ever taken")
-                        .patch(SNAPSHOTS, "out.emit(new Effect.TakeEnded(index, false));", "")
+                        .patch(SNAPSHOTS, "takeEnded(index, false);", "")
                         .caughtByUnitTest(TESTS + "letsTheMachineGoOnWhenItsSnapshotFails"),
                 Mutant.of("saved over a durable one", "rule Machine 6", "a failure would delete what is durable")
                         .patch(
