@@ -7,6 +7,7 @@ final class Disks {
     private final SimRandom random;
     private final SimRandom slowness;
     private final long[] slowUntil;
+    private long syncDelay;
 
     /**
      * Disks of one world.
@@ -27,8 +28,17 @@ final class Disks {
         slowUntil[node.number()] = Math.max(slowUntil[node.number()], until);
     }
 
+    /** Every sync of the whole run takes this many nanoseconds longer. */
+    void delaySyncs(long nanos) {
+        syncDelay = nanos;
+    }
+
+    long syncDelay() {
+        return syncDelay;
+    }
+
     long sync(SimNode node, long now, boolean calm) {
-        long lasting = mix.sync / 2 + random.around(mix.sync);
+        long lasting = syncDelay + mix.sync / 2 + random.around(mix.sync);
         if (!calm && random.chance(mix.slowSync)) {
             lasting += random.around(mix.timeout);
         }

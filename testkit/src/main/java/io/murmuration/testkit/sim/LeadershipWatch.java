@@ -21,10 +21,13 @@ final class LeadershipWatch {
     private static final int STILL_TIMEOUTS = 3;
     /** "At most one handover in 10 x T" (protocol rule Election 8). */
     private static final int REST_TIMEOUTS = 10;
+    /** A voter waits for the sync in progress, then syncs the new term, and then its vote. */
+    private static final int ELECTION_SYNCS = 3;
 
     private final RunningGroup world;
     private final @Nullable Fault alone;
     private final Standstills standstills;
+    private final Disks disks;
     private final long timeout;
     private final List<Seen> seen = new ArrayList<>();
     private boolean calm;
@@ -88,8 +91,9 @@ final class LeadershipWatch {
         }
     }
 
-    LeadershipWatch(RunningGroup world, @Nullable Fault alone, Standstills standstills) {
+    LeadershipWatch(RunningGroup world, @Nullable Fault alone, Standstills standstills, Disks disks) {
         this.world = world;
+        this.disks = disks;
         this.alone = alone;
         this.standstills = standstills;
         this.timeout = world.group().electionTimeout().toNanos();
@@ -256,7 +260,9 @@ final class LeadershipWatch {
 
     private void mustNotBeWithoutLeader() {
         SimNode gone = leaving;
-        if (gone != null && leaderless && world.now() - leaderlessSince > timeout) {
+        if (gone != null
+                && leaderless
+                && world.now() - leaderlessSince > timeout + ELECTION_SYNCS * disks.syncDelay()) {
             throw Invariant.GENTLE_RETIREMENT.violatedBy(gone.name() + " was stopped in order, but nobody has led for "
                     + (world.now() - leaderlessSince) / Mix.MILLI + " ms.");
         }

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** What must come about once there are no more faults: liveness, in a bounded time. */
 final class Recovery {
@@ -64,24 +65,10 @@ final class Recovery {
         await(() -> group.callers().open() == 0, "calls are still open");
         await(() -> group.nodes().stream().allMatch(SimNode::serves), "a replica that was stopped is not started");
         if (sessionsEnd()) {
-            // One may have ended while a clock jumped, or others were used: the first call in it is refused, and opens
-            // another one.
-            group.callers().lastCalls(able());
-            group.callers().lastCommands(waiting());
-            await(() -> group.callers().open() == 0, "calls are still open");
+            // A command that was sent twice in a session that has ended is unknown. None may be refused.
+            lastCalls(call -> call.command == null || call.status != SimCall.Status.FAILED);
         }
-        int before = group.callers().history().size();
-        group.callers().lastCalls(able());
-        group.callers().lastCommands(waiting());
-        await(() -> group.callers().open() == 0, "calls are still open");
-        for (SimCall call : group.callers()
-                .history()
-                .subList(before, group.callers().history().size())) {
-            require(
-                    call.status == SimCall.Status.OK,
-                    call + " on " + call.node + " ended " + call.status + " (" + call.answer
-                            + ") although nothing is wrong any more");
-        }
+        lastCalls(call -> call.status == SimCall.Status.OK);
         await(this::level, "not all replicas have applied the same");
         equal();
         if (world.mix().has(Fault.PRIORITIES)) {
@@ -90,6 +77,21 @@ final class Recovery {
                 world.goOnUntil(world.now() + timeout);
             }
             require(preferredLeads(), "whoever should rather lead does not, " + patience / timeout + " T after all");
+        }
+    }
+
+    /** A command and a read on each node, each of which must end as expected. */
+    private void lastCalls(Predicate<SimCall> expected) {
+        List<SimCall> history = group.callers().history();
+        int before = history.size();
+        group.callers().lastCalls(able());
+        group.callers().lastCommands(waiting());
+        await(() -> group.callers().open() == 0, "calls are still open");
+        for (SimCall call : history.subList(before, history.size())) {
+            require(
+                    expected.test(call),
+                    call + " on " + call.node + " ended " + call.status + " (" + call.answer
+                            + ") although nothing is wrong any more");
         }
     }
 

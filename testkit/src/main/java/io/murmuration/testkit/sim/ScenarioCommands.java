@@ -29,6 +29,7 @@ final class ScenarioCommands {
     private final ScenarioTold told;
     private @Nullable ScenarioWorld world;
     private long batches;
+    private long serials;
 
     ScenarioCommands(ScenarioTold told) {
         this.told = told;
@@ -191,8 +192,8 @@ final class ScenarioCommands {
                     "append takes a node whose replica runs, 1 to 100 entries and at most" + " 100,000 bytes.");
         }
         List<ClientRpc.Proposal> proposals = new ArrayList<>();
-        for (long serial = 1; serial <= count; serial++) {
-            proposals.add(new ClientRpc.Proposal(serial, new Encoded(0, ScenarioWords.NOBODYS, new byte[bytes])));
+        for (long entry = 0; entry < count; entry++) {
+            proposals.add(new ClientRpc.Proposal(++serials, new Encoded(0, ScenarioWords.NOBODYS, new byte[bytes])));
         }
         ClientRpc propose = new ClientRpc.Propose(NOBODY, ++batches, 0, 1, proposals);
         Message.Wire wire = new Message.Wire(node.groupId(), new Peer(node.name(), NOBODY), propose);

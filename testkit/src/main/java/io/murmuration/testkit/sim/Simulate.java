@@ -61,6 +61,9 @@ final class Simulate implements Callable<Integer> {
             description = "What may go wrong (default: all): ${COMPLETION-CANDIDATES}.")
     private Set<Fault> faults = EnumSet.allOf(Fault.class);
 
+    @Option(names = "--sync-delay", paramLabel = "MS", description = "Milliseconds added to every fsync (default: 0).")
+    private int syncDelayMillis;
+
     @Option(names = "--without-faults", description = "Nothing goes wrong.")
     private boolean quiet;
 
@@ -111,6 +114,7 @@ final class Simulate implements Callable<Integer> {
                     .nodes(nodes)
                     .callers(callers)
                     .lasting(Duration.ofSeconds(seconds))
+                    .syncDelay(Duration.ofMillis(syncDelayMillis))
                     .faults((quiet ? List.<Fault>of() : List.copyOf(faults)).toArray(Fault[]::new));
             return groups == null ? cluster : cluster.groups(groups);
         } catch (IllegalArgumentException wrong) {

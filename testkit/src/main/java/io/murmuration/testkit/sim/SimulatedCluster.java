@@ -48,6 +48,7 @@ public final class SimulatedCluster<S> {
     private @Nullable Duration lasting;
 
     private Duration electionTimeout = Duration.ofMillis(500);
+    private Duration syncDelay = Duration.ZERO;
     private List<Law> laws = List.of();
     private @Nullable Consumer<String> trace;
     private @Nullable Consumer<Call> calls;
@@ -67,6 +68,7 @@ public final class SimulatedCluster<S> {
         copy.faults = faults;
         copy.lasting = lasting;
         copy.electionTimeout = electionTimeout;
+        copy.syncDelay = syncDelay;
         copy.laws = laws;
         copy.trace = trace;
         copy.calls = calls;
@@ -198,6 +200,12 @@ public final class SimulatedCluster<S> {
         return changed(copy -> copy.electionTimeout = timeout);
     }
 
+    /** Adds this time to every fsync of every journal, also after the faults have ended. */
+    SimulatedCluster<S> syncDelay(Duration delay) {
+        require(!delay.isNegative(), "An fsync delay cannot be negative, but is " + delay + ".");
+        return changed(copy -> copy.syncDelay = delay);
+    }
+
     /**
      * What must be true of every state, whatever goes wrong.
      *
@@ -252,6 +260,7 @@ public final class SimulatedCluster<S> {
         SimGroup group = SimGroup.of(names, machine, codec == null ? null : codec.get(), electionTimeout, laws);
         Trace lines = new Trace(trace);
         Simulation world = new Simulation(group, groups, faults, callers, workload, seed, lines);
+        world.disks().delaySyncs(syncDelay.toNanos());
         try {
             world.run(lasting().toNanos());
         } catch (Violation violation) {
@@ -302,6 +311,7 @@ public final class SimulatedCluster<S> {
     public String toString() {
         return "seed " + seed + ", " + nodes + " nodes, " + callers + " callers, "
                 + (groups == 0 ? "" : groups + " groups, ") + "faults for " + lasting() + " of "
-                + faults + ", election time-out " + electionTimeout;
+                + faults + ", election time-out " + electionTimeout
+                + (syncDelay.isZero() ? "" : ", fsync delay " + syncDelay);
     }
 }

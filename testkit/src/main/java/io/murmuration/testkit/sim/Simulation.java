@@ -373,6 +373,10 @@ final class Simulation {
         return leadership;
     }
 
+    Disks disks() {
+        return disks;
+    }
+
     Standstills standstills() {
         return standstills;
     }

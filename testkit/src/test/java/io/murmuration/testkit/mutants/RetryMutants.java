@@ -1,0 +1,38 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in the retries of commands and of snapshots. */
+final class RetryMutants {
+    private static final String COMMANDS = "core/client/Commands.java";
+
+    private RetryMutants() {}
+
+    static List<Mutant> retries() {
+        return List.of(
+                Mutant.of(
+                                "retried in a new session after several copies",
+                                "thesis 6.3",
+                                "a command whose first outcome was lost is applied twice")
+                        .patch(COMMANDS, "if (command.copies.oneAtMost()) {", "if (command.copies.sent() > 0) {")
+                        .caughtByUnitTest(
+                                "io.murmuration.core.client.RenewalTest#saysUnknownIfAnEarlierCopyMayHaveBeenApplied"),
+                Mutant.of(
+                                "not retried in a new session",
+                                "thesis 6.3",
+                                "a healthy group fails a command that it never applied")
+                        .patch(COMMANDS, "command.copies.onlyOneRefused();", "")
+                        .caughtByUnitTest("io.murmuration.core.client.RenewalTest"
+                                + "#retriesInANewSessionIfTheOnlyCopyWasRefusedWithItsSession"),
+                Mutant.of(
+                                "lost snapshot requested only once",
+                                "§7",
+                                "lagging followers of an idle group never catch up")
+                        .patch(
+                                "core/snapshot/Snapshots.java",
+                                "if (replacement != null) { replacement.wake(taking, now); }",
+                                "replacement = null;")
+                        .caughtByUnitTest("io.murmuration.core.snapshot.ServingTest"
+                                + "#asksAgainWithGrowingPausesUntilTheReplacementIsDurable"));
+    }
+}

@@ -1,0 +1,36 @@
+package io.murmuration.testkit.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Seeds that once failed. A protocol change may shift what they do, so each cause also has a core test. */
+final class RegressionSeedsTest {
+    private static final SimulatedCluster<?> CLUSTER =
+            SimulatedCluster.of(Registers.machine()).withoutEncoding();
+    private static final SimulatedCluster<?> SLOW_DISKS = CLUSTER.syncDelay(Duration.ofMillis(400));
+
+    @ParameterizedTest
+    @ValueSource(longs = {147180158, 147180547, 500006078, 500014859})
+    void aCommandIsRetriedWhenItsSessionHasEnded(long seed) {
+        recovers(CLUSTER.seed(seed));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = 500005069)
+    void aLostSnapshotIsReplacedAfterTheDiskWasFull(long seed) {
+        recovers(CLUSTER.seed(seed));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {87, 585})
+    void sessionsEndAndLeadersRetireOnSlowDisks(long seed) {
+        recovers(SLOW_DISKS.seed(seed));
+    }
+
+    private static void recovers(SimulatedCluster<?> cluster) {
+        assertThat(cluster.run(Registers::next).answered()).isPositive();
+    }
+}
