@@ -3,6 +3,7 @@ package io.murmuration.actor;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Members;
 import java.util.Collection;
 import java.util.Collections;
@@ -33,10 +34,9 @@ final class Addresses {
 
     private static final Pattern ADDRESS = Pattern.compile("[^:]+:\\d{1,5}|\\[[^\\]]+\\]:\\d{1,5}");
 
-    private static final Way NOWHERE = wire -> {};
-
     private final ActorSystem<?> system;
     private final Links links;
+    private final AddressAnnouncer announcer;
     private final ActorRefResolver resolver;
     private final Map<String, String> configured;
     private final Ways together = new Ways(HeartbeatsActor.NAME);
@@ -47,6 +47,7 @@ final class Addresses {
     Addresses(ActorSystem<?> system, Links links) {
         this.system = system;
         this.links = links;
+        this.announcer = new AddressAnnouncer(system.classicSystem(), links.token);
         this.resolver = ActorRefResolver.get(system);
         this.configured = read(system.settings().config().getConfig("murmuration.addresses"));
     }
@@ -217,7 +218,14 @@ final class Addresses {
 
         @Override
         public Way group(String node) {
-            return actor(node, "");
+            Way way = actor(node, "");
+            return wire -> {
+                way.tell(wire);
+                if (wire.body() instanceof FoundingRpc.Found found) {
+                    // Only the node that bootstraps has had to reach every initial member.
+                    guide(node, found.members());
+                }
+            };
         }
 
         @Override
@@ -262,7 +270,7 @@ final class Addresses {
         Way to(String node) {
             String address = whereIs(node).orElse(null);
             if (address == null) {
-                return NOWHERE;
+                return lost -> announcer.toSeeds();
             }
             Resolved before = known.get(node);
             if (before != null && before.address().equals(address)) {
@@ -276,14 +284,18 @@ final class Addresses {
 
     /** Founding is rare, and a snapshot is long: it must not stand in the way of what is short. */
     private Way beside(String address, String path, ActorRef<Wire> artery) {
-        if (path.endsWith("/" + Entrance.SNAPSHOTS) || !(path.contains("/") || path.equals(HeartbeatsActor.NAME))) {
-            return artery::tell;
-        }
         Links.Other other = links.other(address);
+        Way announced = wire -> {
+            announcer.to(other);
+            artery.tell(wire);
+        };
+        if (path.endsWith("/" + Entrance.SNAPSHOTS) || !(path.contains("/") || path.equals(HeartbeatsActor.NAME))) {
+            return announced;
+        }
         byte[] bytes = Link.path(path);
         return wire -> {
             if (!links.send(other, bytes, wire)) {
-                artery.tell(wire);
+                announced.tell(wire);
             }
         };
     }

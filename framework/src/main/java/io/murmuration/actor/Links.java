@@ -35,6 +35,9 @@ final class Links {
 
     /** Where another process listens, and the connection with it. */
     static final class Other {
+        /** When the {@link AddressAnnouncer} may tell it again where this node is. */
+        final AtomicLong announcementDueAt = new AtomicLong(System.nanoTime());
+
         private final String address;
         private final AtomicLong asked = new AtomicLong(System.nanoTime() - ASK_EACH_NANOS);
         private volatile @Nullable Link link;

@@ -63,6 +63,9 @@ final class Sightings {
             Map<UniqueAddress, Sighting> known = nodes.computeIfAbsent(node, name -> new LinkedHashMap<>());
             if (member.status().equals(MemberStatus.removed())) {
                 known.remove(member.uniqueAddress());
+                if (known.isEmpty()) {
+                    nodes.remove(node);
+                }
             } else if (COMING.contains(member.status())) {
                 known.computeIfAbsent(member.uniqueAddress(), unique -> new Sighting(member)).member = member;
             }
