@@ -8,7 +8,9 @@ import io.murmuration.GroupSettings;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.persistence.MurmurationStorage;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -85,10 +87,12 @@ public final class MurmurationNode implements AutoCloseable {
      */
     public static MurmurationNode start(Config config) {
         boolean management;
+        Optional<Duration> clientTimeout;
         try {
             ClassPathCheck.requireUsable();
             GroupSettings settings = GroupSettings.from(config);
             management = config.getBoolean("murmuration.bootstrap.management");
+            clientTimeout = ClientReaper.timeout(config);
             LOG.info("[{}] node starts members={}", settings.node(), settings.founders());
             NodeConfig.unknownKeys(config)
                     .forEach(key -> LOG.warn(
@@ -102,6 +106,7 @@ public final class MurmurationNode implements AutoCloseable {
         MurmurationNode node = new MurmurationNode(create(config));
         try {
             node.openStorage(config);
+            ClientReaper.start(node.system.classicSystem(), clientTimeout);
             if (management) {
                 PekkoManagement.get(node.system.classicSystem())
                         .start()
@@ -183,7 +188,7 @@ public final class MurmurationNode implements AutoCloseable {
 
     private static ActorSystem<SpawnProtocol.Command> create(Config config) {
         try {
-            return ActorSystem.create(SpawnProtocol.create(), SYSTEM, config);
+            return ActorSystem.create(SpawnProtocol.create(), SYSTEM, ClientReaper.withRole(config));
         } catch (Exception failure) { // Scala throws checked exceptions without declaring them.
             String problem = sentence(failure);
             throw new NodeStartException(
@@ -214,11 +219,16 @@ public final class MurmurationNode implements AutoCloseable {
      */
     private void endWithItsSystem() {
         system.getWhenTerminated().whenComplete((done, failure) -> {
-            boolean byJvm = CoordinatedShutdown.get(system)
-                    .getShutdownReason()
-                    .filter(reason -> reason == CoordinatedShutdown.jvmExitReason())
-                    .isPresent();
-            if (!stopping && !byJvm) {
+            CoordinatedShutdown.Reason reason =
+                    CoordinatedShutdown.get(system).getShutdownReason().orElse(null);
+            if (!stopping && reason != CoordinatedShutdown.jvmExitReason()) {
+                if (reason == CoordinatedShutdown.clusterDowningReason()) {
+                    LOG.error(
+                            "This node was removed from the Pekko cluster or quarantined, and must be"
+                                    + " restarted. A client is removed when it is unreachable for longer than {}"
+                                    + " on the members.",
+                            ClientReaper.TIMEOUT);
+                }
                 LOG.error(
                         "The ActorSystem of this node has ended by itself; the process ends with exit code {}.",
                         FAILED);

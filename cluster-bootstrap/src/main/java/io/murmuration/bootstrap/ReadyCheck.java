@@ -3,6 +3,7 @@ package io.murmuration.bootstrap;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.Status;
+import io.murmuration.actor.QuarantineStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -12,7 +13,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 /**
  * Ready while every group that runs on this node knows a leader, and nothing is wrong with this node's part in it. A
  * node with a folder is not ready before it has a replica or a client: it is asked as soon as the journal is read, when
- * the application may still be starting.
+ * the application may still be starting. Nor is a node ready that must restart, see {@link AliveCheck}.
  *
  * @since 0.1.0
  */
@@ -31,6 +32,10 @@ public final class ReadyCheck implements Supplier<CompletionStage<Boolean>> {
     @Override
     public CompletionStage<Boolean> get() {
         Murmuration murmuration = Murmuration.get(Adapter.toTyped(system));
+        if (QuarantineStatus.get(system).restartReason().isPresent()
+                || !murmuration.failed().isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
         boolean begun =
                 murmuration.hasGroups() || !system.settings().config().getBoolean("murmuration.bootstrap.storage");
         CompletionStage<Boolean> all = CompletableFuture.completedFuture(begun);

@@ -88,11 +88,16 @@ final class Lifeline extends AbstractActor {
             String address,
             Duration patience,
             Consumer<News> told) {
+        return Adapter.actorOf(parent, props(address, patience, told));
+    }
+
+    /** An attempt for a classic parent; see {@link #spawn}. */
+    static Props props(String address, Duration patience, Consumer<News> told) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon).replaceAll("[\\[\\]]", "");
         InetSocketAddress remote =
                 InetSocketAddress.createUnresolved(host, Integer.parseInt(address.substring(colon + 1)));
-        return Adapter.actorOf(parent, Props.create(Lifeline.class, () -> new Lifeline(remote, patience, told)));
+        return Props.create(Lifeline.class, () -> new Lifeline(remote, patience, told));
     }
 
     @Override

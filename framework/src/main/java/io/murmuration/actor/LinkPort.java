@@ -238,7 +238,8 @@ final class LinkPort {
             } catch (IOException | RuntimeException e) {
                 if (e instanceof ProtocolException && link.other != null) {
                     LOG.warn(
-                            "{} is closed and will be reopened: {} If this recurs, check the network between the nodes.",
+                            "{} is closed and will be reopened: {} If this recurs, check the"
+                                    + " network between the nodes.",
                             link,
                             e.getMessage());
                 } else {

@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * The shell of {@link Liveness}: keeps a connection to each node that shares a group with this one, to the port at
  * which that node is spoken to anyway, and tells the Elections, and the Gateways of clients, when it was closed and
  * nobody listens there any more. Nothing is ever said on these connections; Artery keeps a connection that is silent
- * from the beginning, with and without TLS.
+ * from the beginning, with and without TLS. It is also the parent of the {@link QuarantineMonitor}.
  */
 final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
     /** Its name below {@code /system/murmuration}: no group can have it. */
@@ -56,6 +56,7 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
     private final TimerScheduler<Message> timers;
     private final Duration patience;
     private final Liveness core;
+    private final org.apache.pekko.actor.ActorRef quarantines;
     private final Map<String, ActorRef<? super ElectionMessage.Gone>> told = new HashMap<>();
     private final Map<Long, org.apache.pekko.actor.ActorRef> lifelines = new HashMap<>();
 
@@ -69,6 +70,7 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
         this.whereIs = whereIs;
         this.patience = timeout.compareTo(PATIENCE) < 0 ? timeout : PATIENCE;
         this.core = new Liveness(timeout.toNanos());
+        this.quarantines = QuarantineMonitor.spawn(context, whereIs);
     }
 
     /**
@@ -99,6 +101,7 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
             getContext().unwatch(before);
         }
         getContext().watch(near.who());
+        quarantines.tell(near, org.apache.pekko.actor.ActorRef.noSender());
         return perform(core.near(near.group(), near.nodes(), System.nanoTime()));
     }
 
@@ -107,6 +110,8 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
                 Map.copyOf(told).entrySet()) {
             if (one.getValue().path().equals(ended.getRef().path())) {
                 told.remove(one.getKey());
+                quarantines.tell(
+                        new Near(one.getKey(), one.getValue(), List.of()), org.apache.pekko.actor.ActorRef.noSender());
                 perform(core.near(one.getKey(), List.of(), System.nanoTime()));
             }
         }

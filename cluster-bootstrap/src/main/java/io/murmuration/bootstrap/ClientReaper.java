@@ -1,0 +1,228 @@
+package io.murmuration.bootstrap;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
+import io.murmuration.Murmuration;
+import io.murmuration.actor.QuarantineStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.AbstractActorWithTimers;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterActorRefProvider;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes dead client nodes from the Pekko cluster, as {@link ClientRemovalPolicy} decides. While any member is
+ * unreachable the cluster removes no other, so it does not readmit a restarted node.
+ *
+ * <p>Every node runs one. On a node that has never had a replica and has a client, or no storage, it keeps a child
+ * whose existence says so. On all other nodes it probes each member for that child.
+ */
+final class ClientReaper extends AbstractActorWithTimers {
+    /** Marks a node without storage, which may die before it has answered a probe. */
+    static final String ROLE = "murmuration-client";
+
+    static final String TIMEOUT = "murmuration.bootstrap.remove-unreachable-clients-after";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientReaper.class);
+    private static final String NAME = "murmuration-clients";
+    private static final String MARKER = "client-only";
+    private static final String NODE_ROLE = "murmuration-node-";
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    private record Tick() {}
+
+    /** The names of the nodes that this node's groups list. */
+    private record Checked(Set<String> members) {}
+
+    private final ActorSystem system = getContext().getSystem();
+    private final Config config = system.settings().config();
+    private final Cluster cluster = Cluster.get(system);
+    /** Null if this node removes no clients. */
+    private final @Nullable ClientRemovalPolicy policy;
+
+    private @Nullable ActorRef marker;
+    private boolean hadReplica;
+    private boolean checking;
+    private Set<String> due = Set.of();
+
+    private ClientReaper(Optional<Duration> timeout) {
+        this.policy = timeout.map(after -> new ClientRemovalPolicy(after.dividedBy(TICK)))
+                .orElse(null);
+    }
+
+    /**
+     * Reads the timeout; empty if it is off, or if a downing provider decides instead.
+     *
+     * @throws IllegalArgumentException if it is too short to tell a dead client from a slow one
+     */
+    static Optional<Duration> timeout(Config config) {
+        if (Set.of("off", "false").contains(config.getString(TIMEOUT))) {
+            return Optional.empty();
+        }
+        Duration timeout = config.getDuration(TIMEOUT);
+        if (timeout.compareTo(Duration.ofSeconds(5)) < 0) {
+            throw new IllegalArgumentException(
+                    TIMEOUT + " is " + config.getString(TIMEOUT) + "; set it to 5s or more, or to off.");
+        }
+        return config.getString("pekko.cluster.downing-provider-class").isEmpty()
+                ? Optional.of(timeout)
+                : Optional.empty();
+    }
+
+    /** Adds {@link #ROLE} to the configuration of a node without storage. */
+    static Config withRole(Config config) {
+        if (config.getBoolean("murmuration.bootstrap.storage")) {
+            return config;
+        }
+        List<String> roles = new ArrayList<>(config.getStringList("pekko.cluster.roles"));
+        roles.add(ROLE);
+        return config.withValue("pekko.cluster.roles", ConfigValueFactory.fromIterable(roles));
+    }
+
+    static void start(ActorSystem system, Optional<Duration> timeout) {
+        ExtendedActorSystem extended = (ExtendedActorSystem) system;
+        if (extended.provider() instanceof ClusterActorRefProvider) {
+            extended.systemActorOf(Props.create(ClientReaper.class, () -> new ClientReaper(timeout)), NAME);
+        }
+    }
+
+    @Override
+    public void preStart() {
+        getTimers().startTimerWithFixedDelay(Tick.class, new Tick(), TICK);
+        getSelf().tell(new Tick(), getSelf());
+    }
+
+    @Override
+    public Receive createReceive() {
+        return receiveBuilder()
+                .match(Tick.class, tick -> onTick())
+                .match(ActorIdentity.class, this::onAnswer)
+                .match(Checked.class, this::onChecked)
+                .build();
+    }
+
+    private void onTick() {
+        if (cluster.isTerminated()) {
+            return;
+        }
+        Murmuration murmuration = Murmuration.get(Adapter.toTyped(system));
+        hadReplica |= !murmuration.replicas().isEmpty();
+        if (!hadReplica && (murmuration.hasGroups() || !config.getBoolean("murmuration.bootstrap.storage"))) {
+            actAsClient();
+            return;
+        }
+        if (marker != null) {
+            getContext().stop(marker);
+            marker = null;
+        }
+        if (policy != null) {
+            probe(policy, murmuration);
+        }
+    }
+
+    private void actAsClient() {
+        if (marker == null) {
+            marker = getContext().actorOf(Props.empty(), MARKER);
+        }
+        // A removed client is quarantined. Without /alive, only an exit tells its supervisor.
+        if (!config.getBoolean("murmuration.bootstrap.management")
+                && QuarantineStatus.get(system).restartReason().isPresent()) {
+            var unused = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterDowningReason());
+        }
+    }
+
+    private void probe(ClientRemovalPolicy removal, Murmuration murmuration) {
+        List<Member> others = others();
+        Set<Member> unreachable = cluster.state().getUnreachable();
+        due = removal.tick(others.stream()
+                .map(member ->
+                        new ClientRemovalPolicy.Node(id(member), member.hasRole(ROLE), unreachable.contains(member)))
+                .toList());
+        for (Member member : others) {
+            system.actorSelection(member.address() + "/system/" + NAME + "/" + MARKER)
+                    .tell(new Identify(id(member)), getSelf());
+        }
+        if (!due.isEmpty() && !checking) {
+            checking = true;
+            checkMembers(murmuration);
+        }
+    }
+
+    private void onAnswer(ActorIdentity answer) {
+        if (policy != null) {
+            policy.answered(
+                    String.valueOf(answer.correlationId()), answer.getActorRef().isPresent());
+        }
+    }
+
+    /** A member of a group looks like a client until it has started its replica. */
+    private void checkMembers(Murmuration murmuration) {
+        Set<String> members = ConcurrentHashMap.newKeySet();
+        members.addAll(config.getStringList("murmuration.members"));
+        CompletableFuture<?>[] asked = murmuration.replicas().stream()
+                .map(replica -> replica.status()
+                        .thenAccept(status -> {
+                            members.addAll(status.members());
+                            members.addAll(status.learners());
+                        })
+                        .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        ActorRef me = getSelf();
+        var unused = CompletableFuture.allOf(asked)
+                .whenComplete((all, failure) -> me.tell(new Checked(Set.copyOf(members)), me));
+    }
+
+    private void onChecked(Checked checked) {
+        checking = false;
+        for (Member member : others()) {
+            boolean inGroup = checked.members().stream().anyMatch(name -> member.hasRole(NODE_ROLE + name));
+            if (due.contains(id(member)) && inGroup) {
+                Objects.requireNonNull(policy).isMember(id(member));
+            } else if (due.contains(id(member))) {
+                LOG.info(
+                        "[{}] node removes an unreachable client from the Pekko cluster "
+                                + "(silent for longer than {}) at={}",
+                        config.getString("murmuration.node"),
+                        TIMEOUT,
+                        member.address());
+                cluster.down(member.address());
+            }
+        }
+    }
+
+    private List<Member> others() {
+        List<Member> others = new ArrayList<>();
+        for (Member member : cluster.state().getMembers()) {
+            boolean gone = member.status().equals(MemberStatus.down())
+                    || member.status().equals(MemberStatus.exiting());
+            if (!gone && !member.uniqueAddress().equals(cluster.selfUniqueAddress())) {
+                others.add(member);
+            }
+        }
+        return others;
+    }
+
+    private static String id(Member member) {
+        return member.address() + "#" + member.uniqueAddress().longUid();
+    }
+}

@@ -1,0 +1,92 @@
+package io.murmuration.bootstrap;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which client nodes have been silent for long enough to be removed from the Pekko cluster. Mutable, for one
+ * thread; time is counted in ticks, so a pause of this process condemns no client.
+ *
+ * <p>Silence counts only while this node hears a majority of the nodes that are not clients. A node that is cut off
+ * itself would otherwise mark every client as down, and its gossip would stop them all once the partition heals.
+ */
+final class ClientRemovalPolicy {
+    /** A node counts as heard for this long after an answer. */
+    private static final int HEARD_TICKS = 3;
+
+    /**
+     * Another member of the Pekko cluster.
+     *
+     * @param id names this incarnation of it
+     * @param clientRole whether it has {@link ClientReaper#ROLE}
+     * @param unreachable whether Pekko's failure detector says so
+     */
+    record Node(String id, boolean clientRole, boolean unreachable) {}
+
+    private static final class History {
+        /** Its last answer overrides its role. */
+        private boolean client;
+
+        private long ticksSinceAnswer = HEARD_TICKS;
+        private long silentTicks;
+
+        History(boolean client) {
+            this.client = client;
+        }
+    }
+
+    private final long timeoutTicks;
+    private final Map<String, History> histories = new HashMap<>();
+
+    ClientRemovalPolicy(long timeoutTicks) {
+        this.timeoutTicks = timeoutTicks;
+    }
+
+    /** A node has answered a probe, and said whether it is only a client. */
+    void answered(String id, boolean client) {
+        History history = histories.get(id);
+        if (history != null) {
+            history.client = client;
+            history.ticksSinceAnswer = 0;
+            history.silentTicks = 0;
+        }
+    }
+
+    /** A group lists the node, so it is no client whatever it has said. */
+    void isMember(String id) {
+        histories.computeIfPresent(id, (key, history) -> new History(false));
+    }
+
+    /** Advances time, and returns the ids of the clients to remove. */
+    Set<String> tick(List<Node> others) {
+        histories.keySet().retainAll(others.stream().map(Node::id).collect(Collectors.toSet()));
+        int servers = 1;
+        int heard = 1;
+        for (Node node : others) {
+            History history = historyOf(node);
+            history.ticksSinceAnswer++;
+            if (!history.client) {
+                servers++;
+                heard += history.ticksSinceAnswer <= HEARD_TICKS ? 1 : 0;
+            }
+        }
+        Set<String> due = new HashSet<>();
+        if (2 * heard > servers) {
+            for (Node node : others) {
+                History history = historyOf(node);
+                if (history.client && ++history.silentTicks > timeoutTicks && node.unreachable()) {
+                    due.add(node.id());
+                }
+            }
+        }
+        return due;
+    }
+
+    private History historyOf(Node node) {
+        return histories.computeIfAbsent(node.id(), id -> new History(node.clientRole()));
+    }
+}
