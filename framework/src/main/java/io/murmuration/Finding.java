@@ -36,6 +36,12 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
         /** Leadership is being handed over. */
         HANDING_OVER,
         /** This node's last snapshot was not kept, so its log is not compacted. */
-        SNAPSHOT_FAILED
+        SNAPSHOT_FAILED,
+        /** Members hold different histories. They serve nothing until an operator chooses one. */
+        FORKED,
+        /** A node belongs to another group of this name. */
+        OTHER_GROUP,
+        /** A member's election timeout or lease setting differs from the leader's. */
+        SETTINGS_DIFFER
     }
 }

@@ -34,6 +34,8 @@ import java.util.OptionalInt;
  *     round of heartbeats; empty if it may not (thesis 6.4.1)
  * @param featureLevelMax the highest feature level that this node allows its groups to activate
  * @param snapshotOverrides the names of the groups that keep a snapshot although it failed verification
+ * @param foundsOnce whether this process was started to bootstrap its groups, and refuses those that it already has
+ * @param keptHistories the tokens of halted replicas that are to run again
  * @since 0.1.0
  */
 public record GroupSettings(
@@ -56,7 +58,9 @@ public record GroupSettings(
         int priority,
         OptionalInt leaseDriftPercent,
         int featureLevelMax,
-        List<String> snapshotOverrides) {
+        List<String> snapshotOverrides,
+        boolean foundsOnce,
+        List<String> keptHistories) {
     private static final int COMMAND_BYTES_LIMIT = 128 << 10;
     private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
     /** Holds the largest messages: 128 KiB of commands or replies, or 1,000 heartbeats of up to 160 bytes each. */
@@ -74,6 +78,7 @@ public record GroupSettings(
         Objects.requireNonNull(journalPlugin);
         founders = List.copyOf(founders);
         snapshotOverrides = List.copyOf(snapshotOverrides);
+        keptHistories = List.copyOf(keptHistories);
         require(
                 featureLevelMax >= FeatureLevel.BASE && featureLevelMax <= FeatureLevel.LATEST,
                 wrongLevel(String.valueOf(featureLevelMax)));
@@ -176,6 +181,8 @@ public record GroupSettings(
                 priority,
                 leaseDriftPercent,
                 FeatureLevel.LATEST,
+                List.of(),
+                false,
                 List.of());
     }
 
@@ -219,8 +226,8 @@ public record GroupSettings(
     private static GroupSettings read(Config config) {
         String found = config.getString("murmuration.found");
         require(
-                found.equals("when-empty") || found.equals("never"),
-                "murmuration.found is \"" + found + "\"; it must be when-empty or never.");
+                List.of("when-empty", "once", "never").contains(found),
+                "murmuration.found is \"" + found + "\"; it must be when-empty, once or never.");
         String replace = config.getString("murmuration.replace-lost");
         require(
                 replace.equals("manual") || replace.equals("automatic"),
@@ -228,7 +235,7 @@ public record GroupSettings(
         return new GroupSettings(
                 config.getString("murmuration.node"),
                 config.getStringList("murmuration.members"),
-                found.equals("when-empty"),
+                !found.equals("never"),
                 replace.equals("automatic"),
                 config.getDuration("murmuration.election-timeout"),
                 config.getDuration("murmuration.ask-timeout"),
@@ -245,7 +252,9 @@ public record GroupSettings(
                 config.getInt("murmuration.priority"),
                 drift(config.getString("murmuration.lease-reads")),
                 featureLevel(config.getString("murmuration.feature-level-max")),
-                config.getStringList("murmuration.accept-unverified-snapshots"));
+                config.getStringList("murmuration.accept-unverified-snapshots"),
+                found.equals("once"),
+                List.of(config.getString("murmuration.keep-history").strip().split("\\s*,\\s*", -1)));
     }
 
     /** A number above what this build supports is accepted, so that one file serves all builds of an upgrade. */

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param role {@code leader}, {@code follower}, {@code candidate}, {@code pre-candidate}, "learner" (it does not vote:
  *     it is on its way to be a member, or was removed), or what the replica is doing while it takes no part:
  *     {@code recovering}, {@code founding}, {@code waiting} (the group exists, but does not know this disk: the disk
- *     was lost, or the node was not added yet), {@code stopped}, {@code stalled} (it runs, but does not say how it is)
+ *     was lost, or the node was not added yet), {@code stopped}, {@code stalled} (it runs, but does not say how it is),
+ *     {@code forked} (members hold different histories), {@code duplicate} (its group was bootstrapped by mistake)
  * @param term the current term
  * @param leader the node that leads as far as this node knows, or null
  * @param last the index of the last entry in this node's log

@@ -190,6 +190,15 @@ final class Json {
             put(line.put("type", "snapshot"), installed.base());
             EntryId kept = installed.kept();
             line.set("kept", kept == null ? null : of(kept));
+        } else if (record instanceof StoreRecord.CommitNoted noted) {
+            line.put("type", "commit").put("index", noted.index());
+        } else if (record instanceof StoreRecord.LineageNoted noted) {
+            line.put("type", "lineage").put("terms", noted.lineage().epochs().size());
+        } else if (record instanceof StoreRecord.HaltSet set) {
+            line.put("type", "halt")
+                    .put("reason", set.halt() == null ? null : set.halt().toString());
+        } else if (record instanceof StoreRecord.Erased erased) {
+            line.put("type", "tombstone").put("id", erased.group().toString()).put("deleted", erased.deleted());
         }
     }
 

@@ -54,6 +54,19 @@ final class Words {
             return "snapshot  another node's was installed; the log begins behind " + of(installed.base())
                     + (kept == null ? "" : ", and entries up to " + kept + " were kept");
         }
+        if (record instanceof StoreRecord.CommitNoted noted) {
+            return "commit  " + noted.index();
+        }
+        if (record instanceof StoreRecord.LineageNoted noted) {
+            return "lineage  " + noted.lineage().epochs().size() + " terms";
+        }
+        if (record instanceof StoreRecord.HaltSet set) {
+            return "halt  " + (set.halt() == null ? "lifted" : set.halt());
+        }
+        if (record instanceof StoreRecord.Erased erased) {
+            return "tombstone  group " + erased.group()
+                    + (erased.deleted() ? " was deleted" : " has removed this replica");
+        }
         return "entries  "
                 + (record instanceof EntriesAppended appended
                         ? appended.first() + " to " + appended.last()

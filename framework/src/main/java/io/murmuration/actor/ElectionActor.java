@@ -134,6 +134,10 @@ final class ElectionActor extends AbstractBehavior<ElectionMessage> implements E
                 .onMessage(
                         ElectionMessage.HandOver.class,
                         m -> perform(core.handOver(m.term(), m.step(), clock.getAsLong())))
+                .onMessage(ElectionMessage.SuspendLease.class, m -> {
+                    core.suspendLease(m.term(), m.suspended());
+                    return this;
+                })
                 .onMessage(ElectionMessage.Retire.class, this::onRetire)
                 .onMessage(ElectionMessage.Silent.class, this::onSilent)
                 .onMessage(ElectionMessage.Gone.class, m -> perform(core.gone(m.node(), clock.getAsLong())))
@@ -144,7 +148,11 @@ final class ElectionActor extends AbstractBehavior<ElectionMessage> implements E
     }
 
     private Behavior<ElectionMessage> onWire(Wire wire) {
-        if (!replica.concerns(wire) || !(wire.body() instanceof ElectionRpc message)) {
+        if (!(wire.body() instanceof ElectionRpc message)) {
+            return this;
+        }
+        if (!replica.concerns(wire)) {
+            neighbours.group().tell(new GroupMessage.OtherGroup(wire.from().node()));
             return this;
         }
         getContext()
@@ -264,6 +272,7 @@ final class ElectionActor extends AbstractBehavior<ElectionMessage> implements E
     @Override
     public void leaderIs(long term, @Nullable String leader) {
         neighbours.gateway().tell(new GatewayMessage.LeaderIs(term, leader));
+        neighbours.group().tell(new GroupMessage.LeaderKnown(leader != null));
         String role = core.view(clock.getAsLong()).role().word();
         getContext()
                 .getLog()

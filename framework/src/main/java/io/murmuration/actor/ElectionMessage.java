@@ -132,4 +132,12 @@ sealed interface ElectionMessage permits ElectionMessage.Local, Neighbours, Stor
      * @param replyTo who wants to know
      */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}
+
+    /**
+     * The members' settings differ, or no longer do.
+     *
+     * @param term the term that this node leads
+     * @param suspended whether no lease may be used
+     */
+    record SuspendLease(long term, boolean suspended) implements Local {}
 }

@@ -15,6 +15,7 @@ import io.murmuration.core.election.View;
 import io.murmuration.core.log.FollowerView;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.ClientRpc.Refusal;
+import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ final class Explaining {
     private void look() {
         Parts.Down down = parts.down();
         if (down != null) {
-            own(down.role().equals("stalled") ? Kind.STALLED : Kind.REPLICA_DOWN, down.why());
+            own(kindOf(down.role()), down.why());
             return;
         }
         String silent = parts.silent();
@@ -67,7 +68,7 @@ final class Explaining {
         if (log != null && log.outside() != null) {
             own(Kind.NOT_A_MEMBER, log.outside());
         } else if (election != null && election.leader() == null) {
-            String why = election.whyNoLeader();
+            String why = parts.whyNoLeader(election);
             group(Kind.NO_LEADER, why == null ? "No leader is known." : why);
             if (!parts.trouble().isEmpty()) {
                 own(Kind.REPLICA_DOWN, parts.startedAnew());
@@ -83,6 +84,7 @@ final class Explaining {
                 follows(election, log, election.leader());
             }
         }
+        report(Kind.OTHER_GROUP, parts.otherGroups());
         machine();
         SnapshotsView snapshots = parts.snapshots();
         if (snapshots != null && snapshots.coming() != null) {
@@ -92,6 +94,19 @@ final class Explaining {
             snapshotFailed(snapshots.failure());
         }
         gateway();
+    }
+
+    private static Kind kindOf(String role) {
+        return switch (role) {
+            case "stalled" -> Kind.STALLED;
+            case "forked" -> Kind.FORKED;
+            case "duplicate" -> Kind.OTHER_GROUP;
+            default -> Kind.REPLICA_DOWN;
+        };
+    }
+
+    private void report(Kind kind, List<Notice> notices) {
+        notices.forEach(notice -> findings.add(new Finding(kind, notice.node(), notice.sentence())));
     }
 
     // ---- this node's own parts
@@ -265,11 +280,14 @@ final class Explaining {
         }
         for (FollowerWords one : words) {
             String sentence = one.sentence();
-            if (sentence != null) {
-                findings.add(
-                        new Finding(Kind.MEMBER_BEHIND, one.follower().peer().node(), sentence));
+            String node = one.follower().peer().node();
+            if (sentence != null
+                    && parts.otherGroups().stream()
+                            .noneMatch(notice -> notice.node().equals(node))) {
+                findings.add(new Finding(Kind.MEMBER_BEHIND, node, sentence));
             }
         }
+        report(Kind.SETTINGS_DIFFER, leading.settingsDiffer());
         if (leading.change() != null) {
             group(Kind.MEMBERS_CHANGING, leading.change());
         }

@@ -58,12 +58,17 @@ final class Farewell {
         }
         replica.election().tell(new ElectionMessage.Retire(self));
         Duration patience = electionTimeout.multipliedBy(2);
-        timers.startSingleTimer(new GroupMessage.Relieved(), patience.compareTo(LIMIT) < 0 ? patience : LIMIT);
+        timers.startSingleTimer(new GroupMessage.FarewellTimeout(), patience.compareTo(LIMIT) < 0 ? patience : LIMIT);
         return Behaviors.receive(GroupMessage.class)
                 .onMessage(GroupMessage.Relieved.class, relieved -> {
-                    timers.cancel(new GroupMessage.Relieved());
+                    replica.log().tell(new LogMessage.NoteCommit(self));
+                    return Behaviors.same();
+                })
+                .onMessage(GroupMessage.CommitNoted.class, noted -> {
+                    timers.cancel(new GroupMessage.FarewellTimeout());
                     return then.get();
                 })
+                .onMessage(GroupMessage.FarewellTimeout.class, late -> then.get())
                 .onMessage(StoreMessage.Failed.class, failed -> then.get())
                 .onMessage(SnapshotsMessage.Failed.class, failed -> then.get())
                 .onSignal(Terminated.class, ended::apply)

@@ -4,9 +4,13 @@ import io.murmuration.Group;
 import io.murmuration.GroupSettings;
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.founding.Founding;
+import io.murmuration.core.founding.HaltedReplica;
+import io.murmuration.core.founding.PeerMonitor;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -19,6 +23,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -54,6 +59,12 @@ final class GroupActor<S> {
     /** Whether the next replica is not to trust what it holds, and takes another member's state. */
     private boolean anew;
 
+    private final Deletion deletion;
+    private StartMode mode;
+
+    /** Why the next replica must halt, until its journal says so. */
+    private @Nullable Halt pendingHalt;
+
     private GroupActor(
             ActorContext<GroupMessage> context,
             TimerScheduler<GroupMessage> timers,
@@ -61,7 +72,11 @@ final class GroupActor<S> {
             GroupSettings settings,
             Codec codec,
             Routes routes,
-            Doors doors) {
+            Doors doors,
+            StartMode mode,
+            Deletion deletion) {
+        this.mode = mode;
+        this.deletion = deletion;
         this.context = context;
         this.timers = timers;
         this.group = group;
@@ -86,9 +101,12 @@ final class GroupActor<S> {
             Codec codec,
             Routes routes,
             Doors doors,
+            StartMode mode,
+            Deletion deletion,
             CompletableFuture<Access> started) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            GroupActor<S> actor = new GroupActor<>(context, timers, group, settings, codec, routes, doors);
+            GroupActor<S> actor =
+                    new GroupActor<>(context, timers, group, settings, codec, routes, doors, mode, deletion);
             started.complete(new Access(actor.gateway, actor.gatewayStopped, actor.featureLevel::get));
             return actor.begin();
         }));
@@ -114,6 +132,10 @@ final class GroupActor<S> {
         private @Nullable Origin origin;
         private @Nullable String staysDown;
         private boolean diverged;
+        private @Nullable PeerShell peers;
+        private Members members = Members.NONE;
+        private boolean resuming;
+        private boolean erases;
         private final Outlook outlook = new Outlook(gateway, notices, routes);
 
         Life() {
@@ -135,22 +157,25 @@ final class GroupActor<S> {
 
         private Behavior<GroupMessage> loaded(StoreMessage.Loaded loaded) {
             recovered = loaded.recovered();
+            if (mode.findsDeleted(recovered)) {
+                return deleted();
+            }
+            String refusal = mode.refusal(settings, recovered);
+            if (refusal != null) {
+                return refuse(refusal);
+            }
+            mode = new StartMode(mode.create(), false);
             Founding core = new Founding(
                     settings.node(),
                     settings.founders(),
-                    settings.mayFound(),
+                    mode.mayFound(settings, recovered),
                     recovered.incarnation(),
                     UUID.randomUUID(),
                     UUID.randomUUID());
             founding = core;
             core.contacts(routes.nodes());
             perform(core.start(recovered));
-            if (!runs) {
-                timers.startTimerWithFixedDelay(
-                        GroupMessage.AskAgain.class,
-                        new GroupMessage.AskAgain(),
-                        settings.electionTimeout().dividedBy(2));
-            }
+            keepTicking();
             return active(core);
         }
 
@@ -168,11 +193,20 @@ final class GroupActor<S> {
                     .onMessage(GroupMessage.AskAgain.class, again -> askAgain(core))
                     .onMessage(GroupMessage.Identify.class, asked -> perform(core.identify(asked.node())))
                     .onMessage(GroupMessage.Invite.class, asked -> perform(core.invite(asked.peer())))
-                    .onMessage(GroupMessage.MembersAre.class, are -> outlook.membersAre(core, are.members()))
+                    .onMessage(GroupMessage.MembersAre.class, are -> membersAre(core, are.members()))
                     .onMessage(GroupMessage.LevelIs.class, news -> {
                         featureLevel.set(news.level());
-                        return Behaviors.same();
+                        return monitor(each -> each.levelIs(news.level()));
                     })
+                    .onMessage(GroupMessage.LeaderKnown.class, news -> {
+                        mode = news.known() ? mode.joined() : mode;
+                        return monitor(each -> each.leaderKnown(news.known(), System.nanoTime()));
+                    })
+                    .onMessage(
+                            GroupMessage.OtherGroup.class,
+                            news -> monitor(each -> each.heardOtherGroup(news.node(), System.nanoTime())))
+                    .onMessage(GroupMessage.MustHalt.class, this::mustHalt)
+                    .onMessage(GroupMessage.Deleted.class, news -> deleted())
                     .onMessage(StoreMessage.Failed.class, failed -> fail(failed.why(), failed.cause()))
                     .onMessage(GroupMessage.Stop.class, this::leave)
                     .onSignal(Terminated.class, this::ended)
@@ -180,24 +214,62 @@ final class GroupActor<S> {
         }
 
         private Behavior<GroupMessage> on(Founding core, Wire wire) {
-            if (wire.body() instanceof FoundingRpc rpc) {
+            if (!(wire.body() instanceof FoundingRpc rpc)) {
+                return Behaviors.same();
+            }
+            boolean foreign = runs && wire.group() != null && !wire.group().equals(recovered.group());
+            boolean asks = rpc instanceof FoundingRpc.AreYouEmpty;
+            if ((asks || !foreign) && (peers == null || peers.answers(wire))) {
                 perform(core.on(wire.from().node(), rpc));
+            }
+            if (!foreign) {
                 outlook.heard(core, wire.from(), rpc, runs);
-                if (neighbours != null) {
-                    neighbours.heard(core, wire.from(), rpc);
-                }
+            }
+            if (neighbours != null && !(foreign && asks)) {
+                neighbours.heard(core, wire.from(), rpc);
+            }
+            if (peers != null) {
+                peers.on(wire, rpc);
+            }
+            return keepTicking();
+        }
+
+        private Behavior<GroupMessage> membersAre(Founding core, Members current) {
+            members = current;
+            notices.tell(StartMode.risk(settings, current), true);
+            outlook.membersAre(core, current);
+            return monitor(each -> each.membersAre(current));
+        }
+
+        private Behavior<GroupMessage> monitor(Consumer<PeerMonitor> news) {
+            if (peers != null) {
+                peers.tell(news);
+            }
+            return keepTicking();
+        }
+
+        /** An idle group has no timer here. */
+        private Behavior<GroupMessage> keepTicking() {
+            if (runs && (peers == null || !peers.needsTicks())) {
+                timers.cancel(GroupMessage.AskAgain.class);
+            } else if (!timers.isTimerActive(GroupMessage.AskAgain.class)) {
+                timers.startTimerWithFixedDelay(
+                        GroupMessage.AskAgain.class,
+                        new GroupMessage.AskAgain(),
+                        settings.electionTimeout().dividedBy(2));
             }
             return Behaviors.same();
         }
 
         private Behavior<GroupMessage> askAgain(Founding core) {
-            if (runs) {
-                timers.cancel(GroupMessage.AskAgain.class);
-                return Behaviors.same();
+            if (!runs) {
+                outlook.tellObstacle(core, runs);
+                core.contacts(routes.nodes());
+                perform(core.tick());
+            } else if (peers != null) {
+                peers.tick();
             }
-            outlook.tellObstacle(core, runs);
-            core.contacts(routes.nodes());
-            return perform(core.tick());
+            return keepTicking();
         }
 
         private Behavior<GroupMessage> perform(List<Founding.Effect> effects) {
@@ -217,13 +289,14 @@ final class GroupActor<S> {
         }
 
         @Override
-        public void join(UUID id, Peer self, Members members) {
+        public void join(UUID id, Peer self, Members initial) {
             runs = true;
             if (recovered.group() == null) {
                 recovered = new Recovered(
-                        self.incarnation(), id, recovered.ballot(), recovered.base(), members, recovered.entries());
+                        self.incarnation(), id, recovered.ballot(), recovered.base(), initial, recovered.entries());
+                mode = mode.joined();
                 context.getLog()
-                        .info("[{}/{}] group founded id={} members={}", group.name(), self, id, members.voters());
+                        .info("[{}/{}] group founded id={} members={}", group.name(), self, id, initial.voters());
             }
             Recovered lean = recovered.withoutEntries();
             joined = new ReplicaContext(
@@ -264,14 +337,115 @@ final class GroupActor<S> {
                 run(adopted);
                 return Behaviors.same();
             }
+            if (resuming) {
+                return stop("An operator has chosen the history of this replica.");
+            }
             return perform(core.written());
         }
 
         private void run(Origin from) {
-            recovered = from.point().recovered().withoutEntries();
+            Recovered journal = from.point().recovered();
+            recovered = journal.withoutEntries();
+            PeerShell shell = new PeerShell(Objects.requireNonNull(joined), context.getSelf(), gateway, notices);
+            peers = shell;
+            Halt halt = journal.metadata().halt() != null ? journal.metadata().halt() : pendingHalt;
+            if (halt != null && halts(shell, shell.prepareHalt(journal, halt))) {
+                keepTicking();
+                return;
+            }
             ActorRef<SnapshotsMessage> opened = Objects.requireNonNull(snapshots);
             neighbours = new Introduction(group.machine(), codec, store, opened, gateway, context.getSelf(), doors)
                     .perform(Objects.requireNonNull(joined), from, this);
+            shell.monitor(journal, neighbours.log());
+            keepTicking();
+        }
+
+        /** Returns false if an operator has lifted a halt that has left no trace in the journal. */
+        private boolean halts(PeerShell shell, HaltedReplica halted) {
+            boolean lifted = settings.keptHistories().contains(halted.token());
+            List<StoreRecord> records =
+                    lifted ? halted.resume(System.nanoTime(), System.currentTimeMillis()) : halted.records();
+            if (!records.isEmpty()) {
+                store.tell(new StoreMessage.Write(StoreMessage.Owner.GROUP, ++writes, records));
+            }
+            if (!lifted) {
+                shell.stayHalted(halted);
+                return true;
+            }
+            notices.tell(
+                    "This replica runs again on its own history (murmuration.keep-history = " + halted.token() + ").",
+                    true);
+            pendingHalt = null;
+            resuming = !records.isEmpty();
+            return resuming;
+        }
+
+        private Behavior<GroupMessage> mustHalt(GroupMessage.MustHalt news) {
+            if (neighbours == null) {
+                return Behaviors.same();
+            }
+            pendingHalt = news.halt();
+            return stop("This replica halts and keeps its data.");
+        }
+
+        private Behavior<GroupMessage> refuse(String why) {
+            context.getLog().error("[{}/{}] {}", group.name(), settings.node(), why);
+            staysDown = why;
+            gateway.tell(new GatewayMessage.Close(why, false));
+            return stop(why);
+        }
+
+        /** The other members may not have heard of the commit, and this node will not tell them in its log. */
+        private Behavior<GroupMessage> deleted() {
+            UUID id = recovered.group();
+            if (id != null) {
+                members.everyone()
+                        .map(Peer::node)
+                        .filter(node -> !node.equals(settings.node()))
+                        .forEach(node -> send(node, new FoundingRpc.Deleted(id)));
+            }
+            erases = true;
+            String why = Deletion.sentence(group.name());
+            context.getLog().info("[{}/{}] {}", group.name(), settings.node(), why);
+            if (!mode.create()) {
+                deletion.committed().complete(null);
+                gateway.tell(new GatewayMessage.Close(why, false));
+            }
+            return stop(why);
+        }
+
+        private Behavior<GroupMessage> erasing() {
+            ActorRef<Void> eraser = ReplicaEraser.spawn(context, group.name(), settings, ReplicaEraser.Reason.DELETED);
+            return Behaviors.receive(GroupMessage.class)
+                    .onMessage(GroupMessage.Stop.class, stop -> {
+                        forGood = true;
+                        return Behaviors.same();
+                    })
+                    .onMessage(GroupMessage.Erased.class, erased -> {
+                        context.unwatch(eraser);
+                        return erased(erased.failure());
+                    })
+                    .build();
+        }
+
+        private Behavior<GroupMessage> erased(@Nullable Throwable failure) {
+            if (failure != null) {
+                context.getLog()
+                        .error(
+                                "[{}/{}] data of the deleted group remains until it is started again",
+                                group.name(),
+                                settings.node(),
+                                failure);
+            }
+            if (mode.create()) {
+                pendingHalt = null;
+                featureLevel.set(FeatureLevel.BASE);
+                return forGood ? Farewell.end(gateway, ending()) : pausing();
+            }
+            var unused = failure == null
+                    ? deletion.erased().complete(null)
+                    : deletion.erased().completeExceptionally(failure);
+            return forGood ? Farewell.end(gateway, ending()) : down();
         }
 
         @Override
@@ -307,7 +481,9 @@ final class GroupActor<S> {
         }
 
         private String ending() {
-            return "The group " + group.name() + " is being stopped on this node.";
+            return deletion.committed().isDone()
+                    ? Deletion.sentence(group.name())
+                    : "The group " + group.name() + " is being stopped on this node.";
         }
 
         private Behavior<GroupMessage> ended(Terminated child) {
@@ -323,6 +499,9 @@ final class GroupActor<S> {
             String reason = staysDown == null ? what : what + " " + staysDown;
             context.getLog().error("[{}/{}] replica stops ({})", group.name(), settings.node(), reason);
             diverged = cause instanceof Diverged;
+            if (cause instanceof ForkDetected detected) {
+                pendingHalt = detected.fork();
+            }
             if (staysDown != null && !diverged) {
                 gateway.tell(new GatewayMessage.Close(reason, false));
             }
@@ -331,6 +510,9 @@ final class GroupActor<S> {
 
         /** Its state is not to be trusted: another member's is taken. One that contradicts itself stays down. */
         private Behavior<GroupMessage> reseed(GroupMessage.Reseed asked) {
+            if (erases || pendingHalt != null || recovered.metadata().halt() != null) {
+                return Behaviors.same();
+            }
             anew = true;
             if (!living.isEmpty()) {
                 return stop("This replica distrusts its state and takes another member's.");
@@ -360,6 +542,9 @@ final class GroupActor<S> {
         private Behavior<GroupMessage> stopping() {
             if (living.isEmpty()) {
                 timers.cancelAll();
+                if (erases) {
+                    return erasing();
+                }
                 if (forGood) {
                     return Farewell.end(gateway, ending());
                 }

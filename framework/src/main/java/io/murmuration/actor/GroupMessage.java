@@ -1,7 +1,9 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import org.jspecify.annotations.Nullable;
 
 /** What is said to a GroupActor: by its Store, by other nodes ({@link Wire}), by its NodeActor and by itself. */
 interface GroupMessage {
@@ -50,4 +52,41 @@ interface GroupMessage {
 
     /** The stop of the old replica takes too long. */
     record StillStopping() implements GroupMessage {}
+
+    /** The Log has handed its commit index to the Store. */
+    record CommitNoted() implements GroupMessage {}
+
+    /** A graceful stop has waited long enough for Election and Log. */
+    record FarewellTimeout() implements GroupMessage {}
+
+    /**
+     * Election has found or lost a leader.
+     *
+     * @param known whether there is one
+     */
+    record LeaderKnown(boolean known) implements GroupMessage {}
+
+    /**
+     * A replica has sent a message with another group id.
+     *
+     * @param node the sender
+     */
+    record OtherGroup(String node) implements GroupMessage {}
+
+    /**
+     * The replica must halt.
+     *
+     * @param halt the reason
+     */
+    record MustHalt(Halt halt) implements GroupMessage {}
+
+    /** The deletion of the group is committed. */
+    record Deleted() implements GroupMessage {}
+
+    /**
+     * The {@link ReplicaEraser} has ended.
+     *
+     * @param failure why data may remain, or null
+     */
+    record Erased(@Nullable Throwable failure) implements GroupMessage {}
 }

@@ -1,5 +1,6 @@
 package io.murmuration.actor;
 
+import io.murmuration.GroupSettings;
 import io.murmuration.actor.StoreMessage.Owner;
 import io.murmuration.core.log.Capabilities;
 import io.murmuration.core.log.Effect;
@@ -9,8 +10,10 @@ import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.Notice;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -29,6 +32,7 @@ final class LogActor {
     private final LogPort port;
     private final SharedMemory.Part kept;
     private long armedAt = Long.MAX_VALUE;
+    private List<Notice> otherGroups = List.of();
 
     private LogActor(
             ReplicaContext context,
@@ -65,7 +69,8 @@ final class LogActor {
                                 context.settings().featureLevelMax(),
                                 codec.typeParts(),
                                 codec::featureLevel,
-                                codec::partsOf)),
+                                codec::partsOf,
+                                sharedSettings(context.settings()))),
                 context.recovered());
         if (machineWithoutState) {
             core.machineWithoutState();
@@ -77,6 +82,15 @@ final class LogActor {
                         Neighbours.class, neighbours -> new LogActor(lean, actor, timers, neighbours, core).running())
                 .onAnyMessage(early -> Behaviors.same())
                 .build()));
+    }
+
+    /** The drift in {@code lease-reads} may differ: only the leader's counts. */
+    private static Map<String, String> sharedSettings(GroupSettings settings) {
+        return Map.of(
+                "murmuration.election-timeout",
+                settings.electionTimeout().toMillis() + " ms",
+                "murmuration.lease-reads",
+                settings.leaseDriftPercent().isPresent() ? "on" : "off");
     }
 
     private Behavior<LogMessage> running() {
@@ -105,6 +119,12 @@ final class LogActor {
                     core.members().strays(stray.node(), stray.group());
                     return Behaviors.same();
                 })
+                .onMessage(
+                        LogMessage.Describe.class, m -> perform(core.members().describe(m.peer(), context.id(), now())))
+                .onMessage(
+                        LogMessage.Described.class, m -> perform(core.members().described(m.from(), m.message())))
+                .onMessage(LogMessage.OtherGroups.class, this::onOtherGroups)
+                .onMessage(LogMessage.NoteCommit.class, this::onNoteCommit)
                 .onMessage(LogMessage.AskStatus.class, this::onAskStatus)
                 .onMessage(Neighbours.class, again -> Behaviors.same())
                 .onSignal(PostStop.class, this::onStop)
@@ -113,6 +133,7 @@ final class LogActor {
 
     private Behavior<LogMessage> onWire(Wire wire) {
         if (!context.concerns(wire)) {
+            port.otherGroup(wire);
             return Behaviors.same();
         }
         port.debug(wire);
@@ -148,7 +169,18 @@ final class LogActor {
     }
 
     private Behavior<LogMessage> onAskStatus(LogMessage.AskStatus ask) {
-        ask.replyTo().tell(new StatusPart.OfLog(core.view(now())));
+        ask.replyTo().tell(new StatusPart.OfLog(core.view(now()), otherGroups));
+        return Behaviors.same();
+    }
+
+    private Behavior<LogMessage> onOtherGroups(LogMessage.OtherGroups message) {
+        otherGroups = message.notices();
+        return Behaviors.same();
+    }
+
+    private Behavior<LogMessage> onNoteCommit(LogMessage.NoteCommit message) {
+        carryOut(core.noteCommit(now()));
+        message.replyTo().tell(new GroupMessage.CommitNoted());
         return Behaviors.same();
     }
 

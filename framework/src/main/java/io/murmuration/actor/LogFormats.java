@@ -1,5 +1,6 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.model.Epoch;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Distrusted;
@@ -25,6 +26,9 @@ import java.util.Set;
 
 /** The binary forms of what Logs say to each other, and of snapshots under way. */
 final class LogFormats {
+    /** The first version of {@link AppendEntries} that ends with a nonce. */
+    private static final int WITH_NONCE = 5;
+
     private LogFormats() {}
 
     /**
@@ -35,7 +39,8 @@ final class LogFormats {
     static List<Format<? extends Rpc>> log() {
         return List.of(
                 new Format<>("ae", 2, 3, AppendEntries.class, LogFormats::write, LogFormats::appendEntries)
-                        .withNextVersionIf(message -> EntryFormat.hasFeatureLevel(message.entries())),
+                        .withNextVersionIf(message -> EntryFormat.hasFeatureLevel(message.entries()))
+                        .withNextVersionIf(message -> message.nonce() != Epoch.NO_NONCE),
                 Format.first("am", Matched.class, LogFormats::write, LogFormats::matched),
                 Format.first("ax", Mismatched.class, LogFormats::write, LogFormats::mismatched),
                 Format.first("ao", Outdated.class, LogFormats::write, LogFormats::outdated),
@@ -100,11 +105,19 @@ final class LogFormats {
         ModelFormat.write(out, message.previous());
         EntryFormat.write(out, message.entries());
         out.number(message.commit());
+        if (message.nonce() != Epoch.NO_NONCE) {
+            out.fixed(message.nonce());
+        }
     }
 
     private static AppendEntries appendEntries(In in) {
         return new AppendEntries(
-                in.number(), in.number(), ModelFormat.entryId(in), EntryFormat.entries(in), in.number());
+                in.number(),
+                in.number(),
+                ModelFormat.entryId(in),
+                EntryFormat.entries(in),
+                in.number(),
+                in.version() >= WITH_NONCE ? in.fixed() : Epoch.NO_NONCE);
     }
 
     private static void write(Out out, Matched message) {

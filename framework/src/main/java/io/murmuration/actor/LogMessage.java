@@ -1,7 +1,10 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.HandOverStep;
+import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
+import java.util.List;
 import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -100,4 +103,33 @@ sealed interface LogMessage permits LogMessage.Local, Neighbours, SnapshotsMessa
      * @param replyTo who wants to know
      */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}
+
+    /**
+     * A node that is not known as a member has spoken, and is to be told the members if this Log leads.
+     *
+     * @param peer that node
+     */
+    record Describe(Peer peer) implements Local {}
+
+    /**
+     * A leader of this group does not count this node as a member.
+     *
+     * @param from the leader
+     * @param message what it has committed
+     */
+    record Described(Peer from, FoundingRpc.Leads message) implements Local {}
+
+    /**
+     * What to report of nodes that belong to another group of this name.
+     *
+     * @param notices all current ones
+     */
+    record OtherGroups(List<Notice> notices) implements Local {}
+
+    /**
+     * The replica is about to stop: hand the commit index to the Store.
+     *
+     * @param replyTo is sent {@link GroupMessage.CommitNoted}
+     */
+    record NoteCommit(ActorRef<GroupMessage> replyTo) implements Local {}
 }

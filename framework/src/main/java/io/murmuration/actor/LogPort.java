@@ -6,8 +6,8 @@ import io.murmuration.core.log.Effect;
 import io.murmuration.core.log.Port;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
-import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
@@ -46,7 +46,7 @@ final class LogPort implements Port {
 
     @Override
     public void write(Effect.Write effect) {
-        neighbours.store().tell(new StoreMessage.Write(Owner.LOG, effect.sequence(), List.of(effect.record())));
+        neighbours.store().tell(new StoreMessage.Write(Owner.LOG, effect.sequence(), effect.records()));
     }
 
     @Override
@@ -172,6 +172,28 @@ final class LogPort implements Port {
     @Override
     public void warn(Effect.Warn effect) {
         logger.warn("{} {}", name(), effect.what());
+    }
+
+    @Override
+    public void suspendLease(Effect.SuspendLease effect) {
+        neighbours.election().tell(new ElectionMessage.SuspendLease(effect.term(), effect.suspended()));
+    }
+
+    @Override
+    public void describe(Effect.Describe effect) {
+        context.routes().group(effect.node()).tell(context.wire(effect.message()));
+    }
+
+    @Override
+    public void deleted() {
+        neighbours.group().tell(new GroupMessage.Deleted());
+    }
+
+    /** A replica of another group of this name has spoken. A client is left to find its group anew. */
+    void otherGroup(Wire wire) {
+        if (wire.body() instanceof LogRpc) {
+            neighbours.group().tell(new GroupMessage.OtherGroup(wire.from().node()));
+        }
     }
 
     void debug(Wire wire) {

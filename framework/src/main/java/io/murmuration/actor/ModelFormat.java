@@ -69,6 +69,9 @@ final class ModelFormat {
         if (hasFeatureLevel(members)) {
             out.number(members.featureLevel());
         }
+        if (members.featureLevel() >= FeatureLevel.LINEAGE) {
+            out.flag(members.deleted());
+        }
     }
 
     static Members membersWithLevel(In in, boolean levelFollows) {
@@ -81,7 +84,8 @@ final class ModelFormat {
             throw new MalformedException("The group has activated feature level " + level + ", but this build of"
                     + " Murmuration supports levels up to " + FeatureLevel.LATEST + ". Upgrade this node.");
         }
-        return members.withFeatureLevel((int) level);
+        Members activated = members.withFeatureLevel((int) level);
+        return level >= FeatureLevel.LINEAGE && in.flag() ? activated.asDeleted() : activated;
     }
 
     private static void write(Out out, OrderId order) {

@@ -74,7 +74,8 @@ public final class Node {
         actor.tell(new NodeActor.StartGroup(
                 group.name(),
                 settings.dispatcher(),
-                (routes, doors) -> GroupActor.create(group, settings, codec, routes, doors, gateway),
+                (routes, doors) -> GroupActor.create(
+                        group, settings, codec, routes, doors, StartMode.PLAIN, new Deletion(), gateway),
                 gateway));
         return new GatewayReplica<>(
                 group.name(), await(gateway), group.machine(), codec, settings, Callers.threads(system));

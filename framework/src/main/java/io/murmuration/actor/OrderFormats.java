@@ -13,6 +13,7 @@ final class OrderFormats {
     private static final int SET = 3;
     private static final int REPLACE = 4;
     private static final int HAND_OVER = 5;
+    private static final int DELETE_GROUP = 6;
 
     private static final int SETTLED = 1;
     private static final int UNDERWAY = 2;
@@ -68,6 +69,8 @@ final class OrderFormats {
         } else if (order instanceof Order.HandOver handOver) {
             out.octet(HAND_OVER);
             out.optional(handOver.to(), Out::text);
+        } else if (order instanceof Order.DeleteGroup) {
+            out.octet(DELETE_GROUP);
         } else {
             throw new IllegalArgumentException("There is no binary form for the order " + order + ".");
         }
@@ -81,6 +84,7 @@ final class OrderFormats {
             case SET -> new Order.SetMembers(in.list(In::text));
             case REPLACE -> new Order.ReplaceMember(in.text());
             case HAND_OVER -> new Order.HandOver(in.optional(In::text));
+            case DELETE_GROUP -> new Order.DeleteGroup();
             default -> throw new MalformedException("The kind of order " + kind + " is unknown.");
         };
     }

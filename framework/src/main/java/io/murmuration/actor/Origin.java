@@ -62,13 +62,15 @@ record Origin(
                 .withSnapshotBytes(context.settings().snapshotEveryBytes())
                 .withWatchBytes(context.settings().watchBytesMax());
         Blueprint<S> blueprint = new Blueprint<>(context.group(), context.self(), machine, codec, settings);
-        return switch (point.state()) {
+        Machine<S> core = switch (point.state()) {
             case INITIAL ->
                 new Machine<>(
                         blueprint, point.recovered().baseMembers(), InitialStates.unshared(machine.initial(), codec));
             case SNAPSHOT -> Machine.restored(blueprint, (Image<?>) Objects.requireNonNull(image));
             case LOST -> Machine.withoutState(blueprint);
         };
+        core.serveReadsFrom(point.recovered().commit());
+        return core;
     }
 
     /** What Snapshots is told when the Machine has no state. */

@@ -7,6 +7,7 @@ import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param log Log's view
  * @param machine Machine's part
  * @param snapshots Snapshots' view
+ * @param otherGroups the nodes that belong to another group of this name
  */
 record Parts(
         String group,
@@ -41,7 +43,8 @@ record Parts(
         @Nullable View election,
         @Nullable LogView log,
         StatusPart.@Nullable OfMachine machine,
-        @Nullable SnapshotsView snapshots) {
+        @Nullable SnapshotsView snapshots,
+        List<Notice> otherGroups) {
     /**
      * A replica that does not run.
      *
@@ -66,14 +69,26 @@ record Parts(
                 null,
                 null,
                 null,
-                null);
+                null,
+                List.of());
     }
 
     /** A replica that runs, and of which nobody has answered yet. */
     static Parts running(String group, UUID id, GroupSettings settings, String trouble, ClientView gateway) {
         long timeout = settings.electionTimeout().toNanos();
         return new Parts(
-                group, id.toString(), settings.node(), timeout, null, trouble, gateway, null, null, null, null);
+                group,
+                id.toString(),
+                settings.node(),
+                timeout,
+                null,
+                trouble,
+                gateway,
+                null,
+                null,
+                null,
+                null,
+                List.of());
     }
 
     Parts with(StatusPart part) {
@@ -88,7 +103,8 @@ record Parts(
                 part instanceof StatusPart.OfElection said ? said.view() : election,
                 part instanceof StatusPart.OfLog said ? said.view() : log,
                 part instanceof StatusPart.OfMachine said ? said : machine,
-                part instanceof StatusPart.OfSnapshots said ? said.view() : snapshots);
+                part instanceof StatusPart.OfSnapshots said ? said.view() : snapshots,
+                part instanceof StatusPart.OfLog said ? said.otherGroups() : otherGroups);
     }
 
     /** Whether nobody else is to answer. */
@@ -145,10 +161,24 @@ record Parts(
     private @Nullable String why() {
         String silent = silent();
         String outside = log == null ? null : log.outside();
-        String why = silent != null ? silent : outside != null || election == null ? outside : election.whyNoLeader();
+        String why = silent != null ? silent : outside != null || election == null ? outside : whyNoLeader(election);
         why = why == null && isWithoutState() ? Explaining.NO_STATE : why;
         why = why == null ? apart() : why;
         return why == null || trouble.isEmpty() ? why : why + " " + startedAnew();
+    }
+
+    /** Members that belong to another group are silent to Election, which would blame the network. */
+    @Nullable
+    String whyNoLeader(View view) {
+        String why = view.whyNoLeader();
+        List<String> voters = log == null ? List.of() : log.members().votingNodes();
+        return why == null
+                ? null
+                : otherGroups.stream()
+                        .filter(notice -> voters.contains(notice.node()))
+                        .findFirst()
+                        .map(notice -> "No leader is known. " + notice.sentence())
+                        .orElse(why);
     }
 
     /** Why this node does not count although there is a leader, or null. */

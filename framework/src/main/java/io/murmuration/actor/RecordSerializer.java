@@ -16,7 +16,7 @@ final class RecordSerializer extends SerializerWithStringManifest {
     static final int IDENTIFIER = 7712;
 
     static final FormatTable<StoreRecord> FORMATS =
-            new FormatTable<>("RecordSerializer", Stream.of(RecordFormats.records()));
+            new FormatTable<>("RecordSerializer", Stream.of(RecordFormats.records(), LineageFormat.records()));
 
     @Override
     public int identifier() {

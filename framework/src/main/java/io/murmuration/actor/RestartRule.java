@@ -2,6 +2,7 @@ package io.murmuration.actor;
 
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.InvariantViolation;
 import java.io.ObjectStreamException;
 import java.time.Duration;
@@ -78,6 +79,10 @@ final class RestartRule {
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
             if (cause instanceof FoldFailed) {
                 // Whatever it was that the user's code threw.
+                return null;
+            }
+            if (cause instanceof ForkDetected) {
+                // It restarts as a halted replica, which reports the fork.
                 return null;
             }
             if (cause instanceof Diverged) {

@@ -147,4 +147,14 @@ interface Routes {
     default void told(String node, String address) {
         // Routes that are fixed learn nothing.
     }
+
+    /**
+     * Another node's {@link TombstoneActor}.
+     *
+     * @param node the node's name
+     * @return where to send
+     */
+    default Way tombstones(String node) {
+        return wire -> {};
+    }
 }

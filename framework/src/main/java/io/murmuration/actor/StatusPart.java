@@ -2,7 +2,9 @@ package io.murmuration.actor;
 
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
+import io.murmuration.core.model.Notice;
 import io.murmuration.core.snapshot.SnapshotsView;
+import java.util.List;
 
 /** One actor's part of a replica's {@link io.murmuration.Status}. */
 sealed interface StatusPart {
@@ -17,8 +19,9 @@ sealed interface StatusPart {
      * What Log knows.
      *
      * @param view as its core sees it
+     * @param otherGroups the nodes that belong to another group of this name
      */
-    record OfLog(LogView view) implements StatusPart {}
+    record OfLog(LogView view, List<Notice> otherGroups) implements StatusPart {}
 
     /**
      * What Machine knows.

@@ -67,6 +67,10 @@ final class StoreActor {
         return Adapter.toTyped(Adapter.actorOf(parent, props, "store"));
     }
 
+    static String persistenceId(String group, String node) {
+        return "murmuration|" + group + "|" + node;
+    }
+
     private Writer started() {
         try {
             return new Writer();
@@ -144,7 +148,7 @@ final class StoreActor {
 
         @Override
         public String persistenceId() {
-            return "murmuration|" + group + "|" + settings.node();
+            return StoreActor.persistenceId(group, settings.node());
         }
 
         @Override

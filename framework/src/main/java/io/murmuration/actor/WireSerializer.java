@@ -25,6 +25,7 @@ final class WireSerializer extends SerializerWithStringManifest implements ByteB
                     LogFormats.log(),
                     LogFormats.snapshot(),
                     LogFormats.machine(),
+                    LineageFormat.messages(),
                     ClientFormats.client()));
 
     @Override

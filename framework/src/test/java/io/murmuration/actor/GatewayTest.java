@@ -345,17 +345,19 @@ class GatewayTest {
         fixture.ownLog
                 .expectMessageClass(LogMessage.AskStatus.class)
                 .replyTo()
-                .tell(new StatusPart.OfLog(new LogView(
-                        new EntryId(30, 7),
-                        29,
-                        28,
-                        20,
-                        new LogView.Room(5_000, 0, 1 << 20, false),
-                        0,
-                        members,
-                        null,
-                        null,
-                        null)));
+                .tell(new StatusPart.OfLog(
+                        new LogView(
+                                new EntryId(30, 7),
+                                29,
+                                28,
+                                20,
+                                new LogView.Room(5_000, 0, 1 << 20, false),
+                                0,
+                                members,
+                                null,
+                                null,
+                                null),
+                        List.of()));
         fixture.machine
                 .expectMessageClass(MachineMessage.AskStatus.class)
                 .replyTo()

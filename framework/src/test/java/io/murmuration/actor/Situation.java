@@ -169,7 +169,8 @@ final class Situation {
                 election.view(now),
                 logs.get("n1").view(now),
                 new StatusPart.OfMachine(applied, 0, hasState, false),
-                snapshots));
+                snapshots,
+                List.of()));
     }
 
     List<String> sentences(Finding.Kind kind) {

@@ -11,7 +11,10 @@ import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Epoch;
 import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
@@ -49,6 +52,10 @@ final class WireSamples {
     private static final SnapshotId SNAPSHOT = new SnapshotId(N2, 4096, 0x8123_4567_89AB_CDEFL);
     private static final SnapshotRpc.Held HELD = new SnapshotRpc.Held(SNAPSHOT, new EntryId(4096, 3), LARGE);
 
+    private static final Halt.Fork FORK = new Halt.Fork(12, "n1 and n2 know different leaderships of term 3.");
+    private static final Lineage LINEAGE =
+            new Lineage(List.of(new Epoch(1, 5, EntryId.NONE), new Epoch(3, -7, new EntryId(11, 1))));
+
     private WireSamples() {}
 
     /** One of each payload, two of them with the same manifest. */
@@ -60,6 +67,13 @@ final class WireSamples {
                 new Entry(new EntryId(LARGE + 3, 3), 1, new Payload.Proposed(7, 301, 299, RESET)),
                 new Entry(new EntryId(LARGE + 4, 3), 2, new Payload.Proposed(7, 302, 300, ADD)),
                 new Entry(new EntryId(LARGE + 5, 3), 3, new Payload.MembersSet(NOTING)));
+    }
+
+    private static Entry deletion() {
+        return new Entry(
+                new EntryId(18, 3),
+                4,
+                new Payload.MembersSet(THREE.withFeatureLevel(2).asDeleted()));
     }
 
     /** Commands that a Gateway has sent together. */
@@ -103,6 +117,14 @@ final class WireSamples {
         bodies.put("Outdated", new LogRpc.Outdated(5, 9));
         bodies.put("SnapshotOffer", new LogRpc.SnapshotOffer(3, 9, HELD));
         bodies.put("Distrusted", new LogRpc.Distrusted(3, 9, N2.incarnation(), 17));
+        bodies.put("AppendEntries with a nonce", new LogRpc.AppendEntries(3, 9, last, List.of(deletion()), 6, -7));
+        bodies.put("LineageIs", new LogRpc.LineageIs(3, 0, LINEAGE, true));
+        bodies.put("LineageWanted", new LogRpc.LineageWanted(3, 9));
+        bodies.put("Leads", new FoundingRpc.Leads(GROUP, THREE, last, LINEAGE));
+        bodies.put("Forked", new FoundingRpc.Forked(FORK, last, -7));
+        bodies.put("Deleted", new FoundingRpc.Deleted(GROUP));
+        bodies.put("IsDeleted", new NodeRpc.IsDeleted("bank"));
+        bodies.put("Control to delete", new ClientRpc.Control(LIFE, 13, new Order.DeleteGroup(), 1, null));
         bodies.put("ConfirmLevel", new LogRpc.ConfirmLevel(3, 2));
         bodies.put("LevelConfirmed", new LogRpc.LevelConfirmed(3, 2, 1));
         bodies.put(
@@ -223,6 +245,13 @@ final class WireSamples {
         StoreRecord.Base activated = new StoreRecord.Base(GROUP, N1.incarnation(), THREE, ACTIVATED, cast, last);
         records.put("PrefixDropped after an activation", new StoreRecord.PrefixDropped(activated));
         records.put("SnapshotInstalled after an activation", new StoreRecord.SnapshotInstalled(activated, null));
+        records.put("CommitNoted", new StoreRecord.CommitNoted(LARGE));
+        records.put("LineageNoted", new StoreRecord.LineageNoted(LINEAGE));
+        records.put("HaltSet after a fork", new StoreRecord.HaltSet(FORK));
+        records.put("HaltSet of a duplicate", new StoreRecord.HaltSet(new Halt.Duplicate(GROUP, THREE)));
+        records.put("HaltSet lifted", new StoreRecord.HaltSet(null));
+        records.put("Erased", new StoreRecord.Erased(GROUP, N1.incarnation(), true));
+        records.put("EntriesAppended with a deletion", new StoreRecord.EntriesAppended(List.of(deletion())));
         return records;
     }
 }

@@ -45,6 +45,8 @@ public final class Machine<S> {
     /** The index of the snapshot for which folding is paused, or {@link #NOT_PAUSED}. */
     private long pausedAt = NOT_PAUSED;
 
+    private long readsFrom;
+
     private final Reads reads;
 
     private record Pending(Entry entry, boolean answering) {}
@@ -198,7 +200,16 @@ public final class Machine<S> {
      * @return what to do
      */
     public List<Effect> read(long index, Reader reader) {
-        return reads.read(index, reader, hasState);
+        return reads.read(Math.max(index, readsFrom), reader, hasState);
+    }
+
+    /**
+     * Holds all reads back until the log has been replayed, so that none sees less than was committed before a restart.
+     *
+     * @param commit the commit index that was recovered
+     */
+    public void serveReadsFrom(long commit) {
+        readsFrom = commit;
     }
 
     /**
@@ -310,7 +321,8 @@ public final class Machine<S> {
      */
     public List<Effect> reported(Peer from, OutcomeHash hash) {
         List<Effect> effects = new ArrayList<>(0);
-        Diverged diverged = agreement.reported(from, hash, effects);
+        // What was replayed at the start may belong to another branch of a fork, which is for the Log to find.
+        Diverged diverged = hash.index() <= readsFrom ? null : agreement.reported(from, hash, effects);
         if (diverged != null) {
             effects.add(new Effect.Stop(diverged));
         }

@@ -212,6 +212,16 @@ public final class Election {
     }
 
     /**
+     * Log has found that the members' settings differ, or no longer do.
+     *
+     * @param term the term that it leads
+     * @param suspended whether reads must be confirmed by a quorum although leases are on
+     */
+    public void suspendLease(long term, boolean suspended) {
+        roles.suspendLease(term, suspended);
+    }
+
+    /**
      * This node is being stopped: if it leads, somebody else is to. It votes, but stands for election no more.
      *
      * @param now nanoseconds

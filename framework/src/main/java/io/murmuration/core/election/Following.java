@@ -1,7 +1,8 @@
 package io.murmuration.core.election;
 
 import io.murmuration.core.model.ElectionRpc;
-import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.ForkDetected;
+import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Peer;
 import java.util.List;
 import java.util.Map;
@@ -245,8 +246,10 @@ final class Following {
 
     private void leads(String node) {
         if (termLed == desk.term() && leaderOfTerm != null && !leaderOfTerm.equals(node)) {
-            throw new InvariantViolation("At most one leader can be elected in a term, but both " + leaderOfTerm
-                    + " and " + node + " lead term " + termLed + ".");
+            throw new ForkDetected(
+                    Halt.Fork.UNKNOWN,
+                    "At most one leader can be elected in a term, but both " + leaderOfTerm + " and " + node
+                            + " lead term " + termLed + ".");
         }
         termLed = desk.term();
         leaderOfTerm = node;

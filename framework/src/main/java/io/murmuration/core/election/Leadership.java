@@ -381,4 +381,8 @@ final class Leadership {
                 .filter(peer -> !peer.node().equals(desk.self.node()))
                 .forEach(peer -> followers.computeIfAbsent(peer, met -> new Follower(now)));
     }
+
+    void suspendLease(boolean suspended) {
+        lease.suspend(suspended);
+    }
 }

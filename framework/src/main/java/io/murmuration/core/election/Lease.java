@@ -20,6 +20,7 @@ final class Lease {
     private final long span;
     private final ArrayDeque<Round> open = new ArrayDeque<>();
     private boolean forgone;
+    private boolean suspended;
     private boolean held;
     private long until;
 
@@ -29,7 +30,7 @@ final class Lease {
     }
 
     void started(long round, long now) {
-        if (forgone) {
+        if (forgone || suspended) {
             return;
         }
         if (open.size() == ROUNDS_MAX) {
@@ -62,5 +63,11 @@ final class Lease {
 
     boolean holds(long now) {
         return held && now - until < 0;
+    }
+
+    /** Members may vote sooner than this lease assumes, or no longer may. Earlier answers prove nothing. */
+    void suspend(boolean now) {
+        suspended = now;
+        membersChanged();
     }
 }

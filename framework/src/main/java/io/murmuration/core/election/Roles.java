@@ -3,8 +3,9 @@ package io.murmuration.core.election;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.ForkDetected;
+import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.HandOverStep;
-import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import java.util.List;
@@ -93,6 +94,12 @@ final class Roles {
     void handOver(long term, HandOverStep step, long now) {
         if (leadership != null && term == desk.term()) {
             leadership.handOver(step, now);
+        }
+    }
+
+    void suspendLease(long term, boolean suspended) {
+        if (leadership != null && term == desk.term()) {
+            leadership.suspendLease(suspended);
         }
     }
 
@@ -259,8 +266,10 @@ final class Roles {
 
     private void hear(String leader, long now) {
         if (leadership != null) {
-            throw new InvariantViolation("At most one leader can be elected in a term, but this node and " + leader
-                    + " both lead term " + desk.term() + ".");
+            throw new ForkDetected(
+                    Halt.Fork.UNKNOWN,
+                    "At most one leader can be elected in a term, but this node and " + leader + " both lead term "
+                            + desk.term() + ".");
         }
         following.heard(leader, now);
         following.keepWaiting();

@@ -106,6 +106,7 @@ public final class Founding {
     private final String node;
     private final List<String> others;
     private final boolean founds;
+    private final boolean first;
     private final Peer self;
     private final UUID drawn;
     private final boolean prepared;
@@ -141,7 +142,8 @@ public final class Founding {
             String node, List<String> founders, boolean mayFound, @Nullable UUID incarnation, UUID fresh, UUID drawn) {
         this.node = node;
         this.others = founders.stream().filter(founder -> !founder.equals(node)).toList();
-        this.founds = mayFound && founders.get(0).equals(node);
+        this.first = founders.get(0).equals(node);
+        this.founds = mayFound && first;
         this.prepared = incarnation != null;
         this.self = new Peer(node, incarnation != null ? incarnation : fresh);
         this.drawn = drawn;
@@ -227,7 +229,9 @@ public final class Founding {
             // One that was meant for another life of this disk says nothing that this node could use.
             return invited.you().equals(self) ? heardOf(invited.group(), named, invited.founded()) : List.of();
         }
-        Found found = (Found) rpc;
+        if (!(rpc instanceof Found found)) {
+            return List.of();
+        }
         // An older Found that comes late names an incarnation that this node may still have: as good as a new one.
         List<Effect> effects = new ArrayList<>(heardOf(found.group(), found.members(), found.members()));
         effects.addAll(answer(from));
@@ -247,7 +251,7 @@ public final class Founding {
             return Optional.empty();
         }
         if (!founds) {
-            return Optional.of(Sentences.notFounded(node, others));
+            return Optional.of(first ? Sentences.notBootstrapped(node) : Sentences.notFounded(node, others));
         }
         List<String> missing =
                 others.stream().filter(other -> !empty.containsKey(other)).toList();

@@ -1,8 +1,16 @@
 package io.murmuration.core.founding;
 
+import io.murmuration.core.model.Epoch;
+import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Peer;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** What an operator is told of a node that does not belong to its group, each time with the way out. */
 final class Sentences {
@@ -45,5 +53,59 @@ final class Sentences {
         return "The group knows " + known + ", but " + from + " asks to take part: the disk of " + node
                 + " was lost or replaced, or two processes use the name " + node + ". It is not let in under that name"
                 + " unless members().replace(\"" + node + "\") is ordered.";
+    }
+
+    static String notBootstrapped(String node) {
+        return node + " has no data of this group and may not bootstrap it. If the group is new, start " + node
+                + " once with --bootstrap (murmuration.found = once). Otherwise start its members.";
+    }
+
+    static String otherGroup(String self, UUID own, String node, FoundingRpc.Knows other) {
+        return node + " belongs to another group of this name (" + other.group() + ", voters "
+                + String.join(", ", other.members().votingNodes()) + "), while " + self + " belongs to " + own
+                + ". One of them has the data directory or the addresses of another installation, or has"
+                + " bootstrapped again after losing its disk. Neither counts for the other.";
+    }
+
+    static String duplicate(String self, Halt.Duplicate duplicate, String token) {
+        return "This group was bootstrapped by mistake: another group of this name (" + duplicate.original()
+                + ", voters " + String.join(", ", duplicate.members().votingNodes()) + ") already has " + self
+                + " as a member, with an earlier disk. This replica serves nothing and keeps its data. Move its data"
+                + " directory away, start it with murmuration.found = never, and call members().replace(\"" + self
+                + "\"). To run it as a separate group instead, remove the others' addresses and restart it with"
+                + " murmuration.keep-history = " + token + ".";
+    }
+
+    static String fork(
+            String self,
+            Halt.Fork fork,
+            Map<String, FoundingRpc.Forked> reports,
+            @Nullable String continuedBy,
+            String token) {
+        long to =
+                reports.values().stream().mapToLong(each -> each.last().index()).reduce(fork.from(), Math::max);
+        String logs = reports.entrySet().stream()
+                .map(each -> each.getKey() + " ends at " + each.getValue().last() + branch(each.getValue()))
+                .collect(Collectors.joining("; "));
+        String remedy = continuedBy != null
+                ? continuedBy
+                        + " continues the group without this node. Remove this replica's data, and add the node again."
+                : "To keep the history of " + self + ", restart it with murmuration.keep-history = " + token
+                        + ", remove the data of the other replicas, and add them again.";
+        return String.format(
+                Locale.ROOT,
+                "The log has forked: members hold different histories from index %,d to %,d, as after a node is"
+                        + " restored from a copy. %s This replica serves nothing and keeps its data (%s). %s",
+                fork.from(),
+                to,
+                fork.evidence(),
+                logs,
+                remedy);
+    }
+
+    private static String branch(FoundingRpc.Forked report) {
+        return report.branch() == Epoch.NO_NONCE
+                ? ""
+                : " on branch " + HexFormat.of().toHexDigits((short) report.branch());
     }
 }

@@ -1,7 +1,9 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.FeatureLevel;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -11,8 +13,11 @@ import java.util.regex.Pattern;
  *
  * @param names manifests and type parts; empty if the follower does not list them
  * @param featureLevel the highest level that the follower allows
+ * @param settings its settings that must be equal on all members, by key
  */
-record Announcement(Set<String> names, int featureLevel) {
+record Announcement(Set<String> names, int featureLevel, Map<String, String> settings) {
+
+    private static final String SETTING = "setting:";
 
     private static final String LEVEL = "feature-level=";
     private static final Pattern LEVEL_NAME = Pattern.compile(LEVEL + "[0-9]{1,9}");
@@ -23,20 +28,26 @@ record Announcement(Set<String> names, int featureLevel) {
         names.addAll(settings.capabilities().typeParts());
         boolean fits = !settings.types().isEmpty() && LogSettings.fitsIntoMessage(names);
         return new Announcement(
-                fits ? names : settings.types(), settings.capabilities().featureLevel());
+                fits ? names : settings.types(),
+                settings.capabilities().featureLevel(),
+                settings.capabilities().sharedSettings());
     }
 
     static Announcement parse(Set<String> received) {
         Set<String> names = new HashSet<>();
+        Map<String, String> settings = new HashMap<>();
         int level = FeatureLevel.BASE;
         for (String name : received) {
             if (name.startsWith(LEVEL) && LEVEL_NAME.matcher(name).matches()) {
                 level = Integer.parseInt(name.substring(LEVEL.length()));
+            } else if (name.startsWith(SETTING) && name.contains("=")) {
+                int equals = name.indexOf('=');
+                settings.put(name.substring(SETTING.length(), equals), name.substring(equals + 1));
             } else {
                 names.add(name);
             }
         }
-        return new Announcement(names, level);
+        return new Announcement(names, level, settings);
     }
 
     /** The set to send; empty if there is nothing to announce. */
@@ -45,6 +56,7 @@ record Announcement(Set<String> names, int featureLevel) {
         if (featureLevel > FeatureLevel.BASE) {
             all.add(LEVEL + featureLevel);
         }
+        settings.forEach((key, value) -> all.add(SETTING + key + "=" + value));
         return all;
     }
 }

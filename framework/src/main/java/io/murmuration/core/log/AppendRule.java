@@ -2,7 +2,7 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.ForkDetected;
 import java.util.List;
 
 /** What a follower does with entries (figure 2, receiver rules 2 to 4 of AppendEntries). */
@@ -27,8 +27,10 @@ final class AppendRule {
         }
         boolean same = tail.term(previous.index()) == previous.term();
         if (!same && previous.index() <= commit) {
-            throw new InvariantViolation("The leader holds " + previous + " where " + tail.id(previous.index())
-                    + " is committed here (commit " + commit + ").");
+            throw new ForkDetected(
+                    previous.index(),
+                    "The leader holds " + previous + " where " + tail.id(previous.index())
+                            + " is committed here (commit " + commit + ").");
         }
         return same;
     }
@@ -51,8 +53,10 @@ final class AppendRule {
             }
             if (id.index() > tail.base().index() && tail.term(id.index()) != id.term()) {
                 if (id.index() <= commit) {
-                    throw new InvariantViolation("The leader's entry " + id + " would replace the committed "
-                            + tail.id(id.index()) + " (commit " + commit + ").");
+                    throw new ForkDetected(
+                            id.index(),
+                            "The leader's entry " + id + " would replace the committed " + tail.id(id.index())
+                                    + " (commit " + commit + ").");
                 }
                 return at;
             }

@@ -3,6 +3,7 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -14,19 +15,22 @@ import java.util.function.ToIntFunction;
  * @param typeParts see {@link Codec#typeParts}
  * @param levelOf the feature level that a command's encoding needs
  * @param partsOf see {@link Codec#partsOf}
+ * @param sharedSettings the settings that must be equal on all members, by key
  */
 public record Capabilities(
         int featureLevel,
         Set<String> typeParts,
         ToIntFunction<Encoded> levelOf,
-        Function<Encoded, Set<String>> partsOf) {
+        Function<Encoded, Set<String>> partsOf,
+        Map<String, String> sharedSettings) {
 
     /** Never activates a feature level, and identifies a command by its manifest alone. */
     public static final Capabilities NONE = new Capabilities(
-            FeatureLevel.BASE, Set.of(), command -> FeatureLevel.BASE, command -> Set.of(command.manifest()));
+            FeatureLevel.BASE, Set.of(), command -> FeatureLevel.BASE, command -> Set.of(command.manifest()), Map.of());
 
-    /** Copies the set. */
+    /** Copies the collections. */
     public Capabilities {
         typeParts = Set.copyOf(typeParts);
+        sharedSettings = Map.copyOf(sharedSettings);
     }
 }

@@ -320,7 +320,10 @@ final class Change {
 
     /** Whether a change may begin by itself. */
     private boolean free() {
-        return state.commit() >= noOp && !pending() && !unfinished;
+        return state.commit() >= noOp
+                && !pending()
+                && !unfinished
+                && !state.members().deleted();
     }
 
     /** Whether the members in force are not committed yet. */

@@ -114,4 +114,9 @@ final class Durability {
                     + " for 60 s; look at this node's disk. The replica stops and starts anew.");
         }
     }
+
+    /** Whether no write is in flight. */
+    boolean isIdle() {
+        return pending.isEmpty();
+    }
 }

@@ -3,6 +3,7 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
@@ -12,6 +13,7 @@ import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** What a {@link ReplicatedLog} wants done. The shell does it in the order given. */
 public sealed interface Effect {
@@ -53,8 +55,26 @@ public sealed interface Effect {
      *
      * @param sequence this Log's count of writes
      * @param record the record
+     * @param preceding metadata to write before it, in the same atomic write
      */
-    record Write(long sequence, StoreRecord record) implements Effect {
+    record Write(long sequence, StoreRecord record, List<StoreRecord> preceding) implements Effect {
+        /**
+         * A write of one record.
+         *
+         * @param sequence this Log's count of writes
+         * @param record the record
+         */
+        public Write(long sequence, StoreRecord record) {
+            this(sequence, record, List.of());
+        }
+
+        /** {@return all records of this write, in order} */
+        public List<StoreRecord> records() {
+            return preceding.isEmpty()
+                    ? List.of(record)
+                    : Stream.concat(preceding.stream(), Stream.of(record)).toList();
+        }
+
         /** {@return the record, which must be one of appended entries} */
         public EntriesAppended appended() {
             return (EntriesAppended) record;
@@ -294,6 +314,40 @@ public sealed interface Effect {
         @Override
         public void to(Port port) {
             port.warn(this);
+        }
+    }
+
+    /**
+     * Whether Election must stop using a lease, or may use one again.
+     *
+     * @param term the leader's term
+     * @param suspended true while the members' settings differ
+     */
+    record SuspendLease(long term, boolean suspended) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.suspendLease(this);
+        }
+    }
+
+    /**
+     * A message for the GroupActor of a node that is not a member.
+     *
+     * @param node the node's name
+     * @param message the message
+     */
+    record Describe(String node, FoundingRpc.Leads message) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.describe(this);
+        }
+    }
+
+    /** The deletion of the group is committed. */
+    record Deleted() implements Effect {
+        @Override
+        public void to(Port port) {
+            port.deleted();
         }
     }
 }

@@ -3,6 +3,9 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Epoch;
+import io.murmuration.core.model.ForkDetected;
+import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.AppendEntries;
@@ -37,6 +40,7 @@ final class Follower {
     private long toldAt;
     private boolean told;
     private long typesAt;
+    private boolean announced;
     private long askAt;
     private boolean asked;
     private @Nullable Distrusted distrusted;
@@ -58,13 +62,25 @@ final class Follower {
     /** Election, or a message, says who leads this term. */
     void follow(String node) {
         if (leader != null && !leader.equals(node)) {
-            throw new InvariantViolation(
-                    "Election safety: both " + leader + " and " + node + " lead term " + term + ".");
+            throw new ForkDetected(
+                    Halt.Fork.UNKNOWN, "Election safety: both " + leader + " and " + node + " lead term " + term + ".");
         }
         leader = node;
     }
 
+    /** Election knows the leader before this Log hears of it, and the leader must learn this node's settings early. */
+    void announceEarly(String node) {
+        if (!announced && !state.settings().capabilities().sharedSettings().isEmpty()) {
+            announced = true;
+            send(node, new LogRpc.TypesKnown(term, 0, state.announcement()));
+        }
+    }
+
     void append(Peer from, AppendEntries message, long now) {
+        if (!state.forks().admits(from, term, message.nonce())) {
+            send(from.node(), new LogRpc.LineageWanted(term, message.sequence()));
+            return;
+        }
         follow(from.node());
         tellLeaderHeard(from, now);
         LogTail tail = state.tail();
@@ -80,7 +96,7 @@ final class Follower {
         }
         boolean room = room(message.entries());
         if (room) {
-            accept(message.entries(), now);
+            accept(from, message, now);
         } else {
             makeRoom(now);
         }
@@ -89,6 +105,7 @@ final class Follower {
         long commit = CommitRule.heard(state.commit(), message.commit(), verified);
         if (commit > state.commit()) {
             state.commitTo(commit);
+            state.reportIfDeleted();
         }
         // Before an entry of its own term is committed a leader does not know what is (§8).
         if (state.arrival().isAwaited() && message.commit() <= verified && tail.term(state.commit()) == term) {
@@ -98,6 +115,9 @@ final class Follower {
 
     /** The leader says something else than entries. */
     void told(Peer from, LogRpc message, long now) {
+        if (message instanceof LogRpc.LineageIs lineage) {
+            state.forks().received(from, lineage);
+        }
         follow(from.node());
         tellLeaderHeard(from, now);
         if (message instanceof SnapshotOffer offer) {
@@ -133,6 +153,10 @@ final class Follower {
      * is. What is committed here equals its log.
      */
     private void offered(Peer from, SnapshotOffer message) {
+        if (!state.forks().admits(term, message.snapshot().last())) {
+            send(from.node(), new LogRpc.LineageWanted(term, message.sequence()));
+            return;
+        }
         long commit = state.commit();
         if (message.snapshot().last().index() <= commit) {
             long matched = Math.min(commit, state.durability().durable());
@@ -182,9 +206,13 @@ final class Follower {
         }
     }
 
-    private void accept(List<Entry> entries, long now) {
+    private void accept(Peer from, AppendEntries message, long now) {
+        List<Entry> entries = message.entries();
         LogTail tail = state.tail();
         int first = AppendRule.firstLacking(tail, state.commit(), entries);
+        if (first > 0 && message.nonce() != Epoch.NO_NONCE) {
+            state.forks().requireSame(from, entries.subList(0, first));
+        }
         if (first == entries.size()) {
             return;
         }
@@ -212,16 +240,22 @@ final class Follower {
      * too.
      */
     private void tellLeaderHeard(Peer from, long now) {
-        boolean due = !told || Deadline.due(typesAt, now);
-        if (due && !state.announcement().isEmpty()) {
-            typesAt = now + TYPES_TIMEOUTS * state.settings().timeoutNanos();
-            send(from.node(), new LogRpc.TypesKnown(term, 0, state.announcement()));
+        if (!told || Deadline.due(typesAt, now)) {
+            announce(from.node(), now);
         }
         long interval = state.settings().timeoutNanos() / 20;
         if (!told || Deadline.due(toldAt + interval, now)) {
             told = true;
             toldAt = now;
             state.emit(new Effect.LeaderHeard(term, from.node()));
+        }
+    }
+
+    private void announce(String node, long now) {
+        announced = true;
+        if (!state.announcement().isEmpty()) {
+            typesAt = now + TYPES_TIMEOUTS * state.settings().timeoutNanos();
+            send(node, new LogRpc.TypesKnown(term, 0, state.announcement()));
         }
     }
 

@@ -12,6 +12,9 @@ import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Epoch;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.Matched;
@@ -22,6 +25,7 @@ import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Payload.MembersSet;
 import io.murmuration.core.model.Payload.NoOp;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.Ruling;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -53,6 +57,8 @@ final class Leader {
     private final OrderDesk desk;
     private final HandOver handOver;
     private final Versions versions;
+    private final SettingsCheck settings;
+    private final Epoch epoch;
     private final long term;
     private final long noOp;
     private final ArrayDeque<Long> batches = new ArrayDeque<>();
@@ -79,7 +85,12 @@ final class Leader {
         this.proposals = proposals;
         this.term = term;
         this.noOp = state.tail().lastIndex() + 1;
-        this.replication = new Replication(state, term, at.nanos());
+        this.epoch = Epoch.begin(state.self(), term, state.tail().last(), at.nanos(), at.millis());
+        this.replication = new Replication(state, epoch, at.nanos());
+        this.settings = new SettingsCheck(state, term);
+        if (state.hasLineage()) {
+            state.forks().leads(epoch);
+        }
         this.desk = new OrderDesk(state, term);
         this.versions = new Versions(state.settings());
         this.handOver = new HandOver(state, replication, desk, term);
@@ -178,7 +189,9 @@ final class Leader {
         }
         clocks = at;
         Ruling settled = change.settled(message);
-        if (settled != null) {
+        if (message.order() instanceof Order.DeleteGroup || state.members().deleted()) {
+            desk.rule(node, message.which(), delete(at.nanos()));
+        } else if (settled != null) {
             desk.rule(node, message.which(), settled);
         } else if (!(message.order() instanceof Order.HandOver order)) {
             change.order(node, message, at.nanos());
@@ -186,6 +199,35 @@ final class Leader {
             change.stay(node, message, at.nanos());
         } else {
             handOver.ordered(node, message, order, at.nanos());
+        }
+    }
+
+    /** No result follows: the asker's own replica learns of the deletion, like every other. */
+    private Ruling delete(long now) {
+        if (!state.hasLineage()) {
+            return new Ruling.Declined("A group can be deleted once feature level " + FeatureLevel.LINEAGE
+                    + " is active. Upgrade all members, and start or replace those that are missing.");
+        }
+        if (!state.members().deleted()) {
+            if (!change.isIdle() || handOver.holdsBack()) {
+                return new Ruling.Underway("The deletion waits for a membership change or a leadership transfer.");
+            }
+            appendMembers(state.members().asDeleted(), now);
+        }
+        return new Ruling.Underway("The group is being deleted, which waits for a quorum.");
+    }
+
+    /** Tells a node that is not a member who the members are, if a quorum is known to follow this leader. */
+    void describe(Peer to, UUID group, long now) {
+        Members members = state.members();
+        boolean confirmed = state.commit() >= Math.max(noOp, state.membersIndex())
+                && Quorum.reached(members, peer -> peer.equals(state.self()) || replication.answers(peer, now));
+        if (confirmed && state.hasLineage() && !members.contains(to)) {
+            EntryId commit = state.tail().id(state.commit());
+            state.emit(new Effect.Describe(
+                    to.node(),
+                    new FoundingRpc.Leads(
+                            group, members.bare(), commit, state.forks().lineage())));
         }
     }
 
@@ -233,6 +275,9 @@ final class Leader {
      * hardly depends on its size, and small ones would keep each other small.
      */
     private boolean mayBegin() {
+        if (state.members().deleted()) {
+            return false;
+        }
         return batches.isEmpty() || (batches.size() < BATCHES_MAX && proposals.size() >= lastSize);
     }
 
@@ -247,6 +292,9 @@ final class Leader {
             Announcement announcement = Announcement.parse(known.types());
             versions.told(from, announcement.names());
             activation.announced(from, announcement.featureLevel(), now);
+            settings.announced(from, announcement.settings());
+        } else if (message instanceof LogRpc.LineageWanted) {
+            replication.lineageWanted(from, now);
         } else if (message instanceof LogRpc.LevelConfirmed confirmed) {
             activation.confirmed(from, confirmed, now);
         }
@@ -322,7 +370,8 @@ final class Leader {
                 handOver.words(),
                 refusedAt == Deadline.NEVER ? -1 : now - refusedAt,
                 LogView.followers(replication, now),
-                activation.heldBackBy(now));
+                activation.heldBackBy(now),
+                settings.notices());
     }
 
     private void advance(long now) {
@@ -347,10 +396,17 @@ final class Leader {
         change.step(now);
         activation.step(now);
         handOver.advanced();
+        if (state.commit() > before && state.members().deleted()) {
+            replication.tellAll(now);
+            state.reportIfDeleted();
+        }
     }
 
     /** Never refused and never behind what waits: members are what a full log may be waiting for. */
     private void appendMembers(Members members, long now) {
+        if (members.featureLevel() >= FeatureLevel.LINEAGE) {
+            state.forks().leads(epoch);
+        }
         long millis = clocks.millis() + (now - clocks.nanos()) / 1_000_000;
         EntryId id = new EntryId(state.tail().lastIndex() + 1, term);
         append(List.of(new Entry(id, millis, new MembersSet(members))), now);

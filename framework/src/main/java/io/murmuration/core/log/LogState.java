@@ -2,6 +2,7 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -28,6 +29,8 @@ final class LogState {
     private final Members founded;
     private final Set<String> announcement;
     private final Arrival arrival = new Arrival();
+    private final ForkCheck forks;
+    private final MetadataWrites metadata;
     private List<Effect> effects = new ArrayList<>();
     private long commit;
     private boolean leading;
@@ -46,7 +49,9 @@ final class LogState {
         this.members.appended(recovered.entries());
         this.founded = recovered.founded();
         this.announcement = Set.copyOf(Announcement.of(settings).toNames());
-        this.commit = recovered.base().index();
+        this.commit = recovered.commit();
+        this.forks = new ForkCheck(this, recovered.metadata().lineage());
+        this.metadata = new MetadataWrites(this, recovered);
         this.prefix = new Prefix(this, recovered.group());
         this.mayStand = standing();
         this.wasMember = mayStand || members.named(self);
@@ -88,6 +93,26 @@ final class LogState {
 
     Arrival arrival() {
         return arrival;
+    }
+
+    ForkCheck forks() {
+        return forks;
+    }
+
+    MetadataWrites metadata() {
+        return metadata;
+    }
+
+    /** Whether the log has activated {@link FeatureLevel#LINEAGE}, committed or not. */
+    boolean hasLineage() {
+        return members().featureLevel() >= FeatureLevel.LINEAGE;
+    }
+
+    /** Ends the replica if the deletion of its group is committed. */
+    void reportIfDeleted() {
+        if (members().deleted() && membersAt(commit).deleted()) {
+            emit(new Effect.Deleted());
+        }
     }
 
     /** The members at index 0, also when the log no longer begins there. */
@@ -178,7 +203,7 @@ final class LogState {
         members.appended(entries);
         tellMembers(before);
         long sequence = durability.begin(entries.get(0).index(), tail.lastIndex(), now);
-        emit(new Effect.Write(sequence, new EntriesAppended(entries)));
+        emit(new Effect.Write(sequence, new EntriesAppended(entries), metadata.beforeEntries(now)));
     }
 
     /** Replaces the log from the first of these entries on, in one write. The list must be immutable. */

@@ -2,6 +2,7 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Notice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,7 @@ public record LogView(
      * @param refused how long ago something was refused for lack of room, in nanoseconds; negative for never
      * @param followers the other members
      * @param holdingBack the members that do not allow the next feature level, or have not announced it
+     * @param settingsDiffer the members whose timing settings differ from the leader's
      */
     public record Leading(
             @Nullable EntryId waits,
@@ -59,12 +61,14 @@ public record LogView(
             @Nullable String handOver,
             long refused,
             List<FollowerView> followers,
-            List<String> holdingBack) {
+            List<String> holdingBack,
+            List<Notice> settingsDiffer) {
 
         /** Copies the lists. */
         public Leading {
             followers = List.copyOf(followers);
             holdingBack = List.copyOf(holdingBack);
+            settingsDiffer = List.copyOf(settingsDiffer);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import java.util.List;
@@ -12,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 public final class MembersDesk {
     private final LogState state;
     private final Supplier<@Nullable Leader> leader;
+
+    private boolean fed;
+
+    /** The leader that has said that this node is not a member, until one feeds it again. */
+    private @Nullable String removedSays;
 
     MembersDesk(LogState state, Supplier<@Nullable Leader> leader) {
         this.state = state;
@@ -73,7 +79,14 @@ public final class MembersDesk {
     public @Nullable String whyOutside() {
         long index = state.membersIndex();
         if (state.members().contains(state.self()) || index > state.commit()) {
-            return null;
+            return removedSays == null ? null : removed(removedSays);
+        }
+        boolean compacted = state.tail().base().index() > 0;
+        if (!state.wasMember() && (removedSays != null || (compacted && !fed))) {
+            // The entry that named this node may have been compacted, or may be yet to come.
+            return removedSays != null
+                    ? removed(removedSays)
+                    : "This node was removed from the group, or its addition is unfinished; stop it, or add it again.";
         }
         return state.wasMember()
                 ? String.format(
@@ -81,5 +94,54 @@ public final class MembersDesk {
                         "This node was removed from the group at index %,d; stop it, or add it again.",
                         index)
                 : "This node is no member of the group yet; it waits to be added.";
+    }
+
+    /**
+     * A node that is not known as a member has spoken. A leader answers with the members.
+     *
+     * @param peer the node
+     * @param group this group's id
+     * @param now the monotonic clock
+     * @return what to do
+     */
+    public List<Effect> describe(Peer peer, UUID group, long now) {
+        Leader leading = leader.get();
+        if (leading != null) {
+            leading.describe(peer, group, now);
+        }
+        return state.takeEffects();
+    }
+
+    /**
+     * A leader of this group does not count this node as a member.
+     *
+     * @param from that leader
+     * @param message what it has committed
+     * @return what to do
+     * @throws ForkDetected if that contradicts what is committed here
+     */
+    public List<Effect> described(Peer from, FoundingRpc.Leads message) {
+        state.forks().compare(from, message.lineage(), message.commit());
+        // Otherwise the message is older than an entry that has added this node.
+        boolean current = message.commit().index() >= state.membersIndex()
+                || message.commit().term() > state.tail().last().term();
+        if (current && leader.get() == null && !message.members().contains(state.self())) {
+            if (removedSays == null) {
+                state.emit(new Effect.Warn(removed(from.node())));
+            }
+            removedSays = from.node();
+        }
+        return state.takeEffects();
+    }
+
+    /** A leader sends entries here. */
+    void leaderHeard() {
+        fed = true;
+        removedSays = null;
+    }
+
+    private static String removed(String leader) {
+        return "This node was removed from the group, according to its leader " + leader
+                + "; stop it, or add it again.";
     }
 }

@@ -140,4 +140,21 @@ public interface Port {
      * @param effect a sentence
      */
     void warn(Effect.Warn effect);
+
+    /**
+     * Tells the own Election whether it may use a lease.
+     *
+     * @param effect the term, and whether the lease is suspended
+     */
+    default void suspendLease(Effect.SuspendLease effect) {}
+
+    /**
+     * Sends to the GroupActor of a node that is not a member.
+     *
+     * @param effect the node and the message
+     */
+    default void describe(Effect.Describe effect) {}
+
+    /** Has the replica stopped and erased. */
+    default void deleted() {}
 }

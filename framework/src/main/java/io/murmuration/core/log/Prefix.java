@@ -189,7 +189,7 @@ final class Prefix {
         installingSequence = state.install(coming.last(), coming.members(), kept, now);
         installing = coming;
         restoring = coming.last().index();
-        state.emit(new Effect.Write(installingSequence, record));
+        state.emit(new Effect.Write(installingSequence, record, state.metadata().beforeBase()));
     }
 
     private void cover(long index) {
@@ -199,7 +199,7 @@ final class Prefix {
 
     private long write(StoreRecord record, long now) {
         long sequence = state.durability().note(now);
-        state.emit(new Effect.Write(sequence, record));
+        state.emit(new Effect.Write(sequence, record, state.metadata().beforeBase()));
         return sequence;
     }
 

@@ -65,6 +65,7 @@ final class Progress {
     private boolean full;
 
     private boolean everHeard;
+    private boolean lineageSent;
     /** The highest commit index that it is known to have been told. */
     private long learned;
     /** The index of the members that it does not belong to any more; 0 for a member. */
@@ -260,6 +261,17 @@ final class Progress {
             }
         }
         next = Math.max(next, match + 1);
+    }
+
+    /** Whether the lineage is to be sent now: once, and again after {@link #lacksLineage}. */
+    boolean takeLineageTurn() {
+        boolean due = !lineageSent;
+        lineageSent = true;
+        return due;
+    }
+
+    void lacksLineage() {
+        lineageSent = false;
     }
 
     /** Counts an offer of a snapshot that is sent now. */

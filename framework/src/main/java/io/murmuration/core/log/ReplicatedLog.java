@@ -7,8 +7,9 @@ import io.murmuration.core.model.ClientRpc.ReadIndex;
 import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.ForkDetected;
+import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.HandOverStep;
-import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Outdated;
@@ -74,6 +75,8 @@ public final class ReplicatedLog {
             request(waiting.from(), waiting.message(), now);
         }
         state.prefix().fenced(fence, leader != null, now);
+        state.metadata().start(now);
+        state.reportIfDeleted();
         return state.takeEffects();
     }
 
@@ -101,6 +104,7 @@ public final class ReplicatedLog {
     public List<Effect> follow(long term, String node) {
         if (term == fence) {
             follower.follow(node);
+            follower.announceEarly(node);
         }
         return state.takeEffects();
     }
@@ -126,7 +130,8 @@ public final class ReplicatedLog {
             request(from, request, now);
         } else if (message instanceof LogRpc.SnapshotOffer
                 || message instanceof LogRpc.Distrusted
-                || message instanceof LogRpc.ConfirmLevel) {
+                || message instanceof LogRpc.ConfirmLevel
+                || message instanceof LogRpc.LineageIs) {
             told(from, message, now);
         } else if (leader != null && message.term() == fence) {
             leader.reply(from, message, now);
@@ -268,6 +273,17 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
+    /**
+     * The replica is about to stop: stores the commit index, so that all that was applied is readable after a restart.
+     *
+     * @param now the monotonic clock
+     * @return what to do
+     */
+    public List<Effect> noteCommit(long now) {
+        state.metadata().flush(now);
+        return state.takeEffects();
+    }
+
     /** Election asks whether the Log is alive. */
     public List<Effect> pulse() {
         state.pulse();
@@ -289,6 +305,9 @@ public final class ReplicatedLog {
      */
     public List<Effect> wake(long now) {
         state.durability().check(now);
+        if (Deadline.due(state.metadata().wakeAt(), now)) {
+            state.metadata().flush(now);
+        }
         if (leader != null) {
             leader.wake(now);
         }
@@ -297,7 +316,8 @@ public final class ReplicatedLog {
 
     /** {@return when {@link #wake} is to be called, on the monotonic clock; {@link Long#MAX_VALUE} for never} */
     public long wakeAt() {
-        long patience = state.durability().patienceEnds();
+        long patience = Deadline.earlier(
+                state.durability().patienceEnds(), state.metadata().wakeAt());
         return leader == null ? patience : Deadline.earlier(patience, leader.wakeAt());
     }
 
@@ -363,6 +383,7 @@ public final class ReplicatedLog {
 
     private void request(Peer from, AppendEntries request, long now) {
         if (current(from, request)) {
+            members.leaderHeard();
             follower.append(from, request, now);
             proposals.settle(state, follower.hint());
         }
@@ -380,8 +401,10 @@ public final class ReplicatedLog {
             return false;
         }
         if (leader != null) {
-            throw new InvariantViolation("Election safety: " + from + " speaks as the leader of term " + fence
-                    + ", which " + state.self() + " leads.");
+            throw new ForkDetected(
+                    Halt.Fork.UNKNOWN,
+                    "Election safety: " + from + " speaks as the leader of term " + fence + ", which " + state.self()
+                            + " leads.");
         }
         return true;
     }

@@ -3,6 +3,9 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Epoch;
+import io.murmuration.core.model.Lineage;
+import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.LogRpc.Mismatched;
@@ -47,15 +50,17 @@ final class Replication {
 
     private final LogState state;
     private final long term;
+    private final Epoch epoch;
     private final TreeMap<Peer, Progress> followers = new TreeMap<>();
     /** By name: how many lives of its disk were spoken to. */
     private final Map<String, Long> lives = new HashMap<>();
     /** Whether nobody is reminded of anything, since Election would hear of it if somebody was restarted. */
     private boolean dozing;
 
-    Replication(LogState state, long term, long now) {
+    Replication(LogState state, Epoch epoch, long now) {
         this.state = state;
-        this.term = term;
+        this.epoch = epoch;
+        this.term = epoch.term();
         // Who was removed by members that are not known to be committed may not know of it yet.
         addFollowers(state.decidedMembers(), now);
         addFollowers(state.members(), now);
@@ -222,6 +227,28 @@ final class Replication {
         }
     }
 
+    /** A follower has dropped a message, which is sent again after the lineage. */
+    void lineageWanted(Peer from, long now) {
+        Progress progress = followers.get(from);
+        if (progress == null || !state.hasLineage()) {
+            sendLineage(from);
+        } else {
+            progress.lacksLineage();
+            again(progress, now);
+        }
+    }
+
+    private void sendLineageIfDue(Progress progress) {
+        if (state.hasLineage() && progress.takeLineageTurn()) {
+            sendLineage(progress.peer());
+        }
+    }
+
+    private void sendLineage(Peer to) {
+        Lineage lineage = state.forks().lineage().with(List.of(epoch));
+        state.emit(new Effect.Send(to.node(), new LogRpc.LineageIs(term, 0, lineage, state.hasLineage())));
+    }
+
     /** A read waits on this node: commit news goes there now rather than soon. */
     void hurryNews(String node, long now) {
         for (Progress progress : followers.values()) {
@@ -321,6 +348,7 @@ final class Replication {
     private boolean offer(Progress progress, EntryId end, long now) {
         Held snapshot = state.prefix().held();
         if (snapshot != null && snapshot.last().index() >= state.tail().base().index()) {
+            sendLineageIfDue(progress);
             long sequence = progress.offered(now);
             state.emit(new Effect.Send(progress.peer().node(), new SnapshotOffer(term, sequence, snapshot)));
             return true;
@@ -378,10 +406,12 @@ final class Replication {
     }
 
     private void send(Progress progress, List<Entry> entries, long now) {
+        sendLineageIfDue(progress);
+        long nonce = state.hasLineage() ? epoch.nonce() : Epoch.NO_NONCE;
         EntryId previous = state.tail().id(progress.next() - 1);
         long sequence = progress.sent(entries.size(), Entry.size(entries), state.commit(), now);
         state.emit(new Effect.Send(
-                progress.peer().node(), new AppendEntries(term, sequence, previous, entries, state.commit())));
+                progress.peer().node(), new AppendEntries(term, sequence, previous, entries, state.commit(), nonce)));
     }
 
     private void damaged(Progress progress, String what, long now) {

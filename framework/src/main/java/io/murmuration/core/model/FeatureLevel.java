@@ -12,8 +12,11 @@ public final class FeatureLevel {
     /** Commands and snapshots may use the tagged encoding of user values. */
     public static final int TAGGED_ENCODING = 1;
 
+    /** Replicas store their commit index and their {@link Lineage}, halt on a fork, and a group can be deleted. */
+    public static final int LINEAGE = 2;
+
     /** The highest level that this build supports. */
-    public static final int LATEST = TAGGED_ENCODING;
+    public static final int LATEST = LINEAGE;
 
     private FeatureLevel() {}
 }

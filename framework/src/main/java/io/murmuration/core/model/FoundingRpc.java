@@ -41,4 +41,30 @@ public sealed interface FoundingRpc extends Rpc {
      * @param you the receiver in this life of its disk
      */
     record Invited(UUID group, Members founded, Peer you) implements FoundingRpc {}
+
+    /**
+     * From a leader that a quorum follows, to a node that is not a member of its group.
+     *
+     * @param group the group's id
+     * @param members its committed configuration
+     * @param commit the last committed entry
+     * @param lineage the leaderships that the leader knows of
+     */
+    record Leads(UUID group, Members members, EntryId commit, Lineage lineage) implements FoundingRpc {}
+
+    /**
+     * The sender has halted because the log has forked. Repeated to all members for as long as that lasts.
+     *
+     * @param fork what was found
+     * @param last the last entry of the sender's log
+     * @param branch the nonce of the leadership that wrote its entry at the fork, or {@link Epoch#NO_NONCE}
+     */
+    record Forked(Halt.Fork fork, EntryId last, long branch) implements FoundingRpc {}
+
+    /**
+     * The deletion of a group is committed.
+     *
+     * @param group the group's id
+     */
+    record Deleted(UUID group) implements FoundingRpc {}
 }

@@ -19,6 +19,9 @@ public final class JournalPrefix {
     /** The index at which the log ends; unknown before the first record that says so. */
     private long end = UNKNOWN;
 
+    /** The latest record of the lineage, which no base repeats. */
+    private long lineage = Long.MAX_VALUE;
+
     private record Batch(long sequence, long first, long last) {}
 
     /**
@@ -61,6 +64,14 @@ public final class JournalPrefix {
             cut(end);
             return behind(installed.base().last(), sequence);
         }
+        if (record instanceof StoreRecord.LineageNoted) {
+            lineage = sequence;
+        } else if (record instanceof StoreRecord.Erased) {
+            batches.clear();
+            end = UNKNOWN;
+            lineage = Long.MAX_VALUE;
+            return sequence - 1;
+        }
         return 0;
     }
 
@@ -80,6 +91,6 @@ public final class JournalPrefix {
             batches.remove();
             live = batches.peek();
         }
-        return (live == null ? sequence : Math.min(live.sequence(), sequence)) - 1;
+        return Math.min(lineage, live == null ? sequence : Math.min(live.sequence(), sequence)) - 1;
     }
 }

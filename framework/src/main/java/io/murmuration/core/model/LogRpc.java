@@ -28,12 +28,26 @@ public sealed interface LogRpc extends Rpc {
      * @param previous the entry that stands before the first of {@code entries}
      * @param entries what to append; empty for a probe, or to tell the commit index
      * @param commit the leader's commit index
+     * @param nonce that of the leader's {@link Epoch}, or {@link Epoch#NO_NONCE}
      */
-    record AppendEntries(long term, long sequence, EntryId previous, List<Entry> entries, long commit)
+    record AppendEntries(long term, long sequence, EntryId previous, List<Entry> entries, long commit, long nonce)
             implements LogRpc {
         /** Copies the list. */
         public AppendEntries {
             entries = List.copyOf(entries);
+        }
+
+        /**
+         * A message without a nonce.
+         *
+         * @param term the leader's term
+         * @param sequence the leader's count of messages to this follower in this term
+         * @param previous the entry that stands before the first of {@code entries}
+         * @param entries what to append
+         * @param commit the leader's commit index
+         */
+        public AppendEntries(long term, long sequence, EntryId previous, List<Entry> entries, long commit) {
+            this(term, sequence, previous, entries, commit, Epoch.NO_NONCE);
         }
 
         /**
@@ -128,4 +142,23 @@ public sealed interface LogRpc extends Rpc {
      * @param featureLevel the highest level that the follower supports and its operator allows
      */
     record LevelConfirmed(long term, long sequence, int featureLevel) implements LogRpc {}
+
+    /**
+     * The leaderships that the leader knows of, its own included. A follower compares them with its own before it
+     * accepts anything from that leader.
+     *
+     * @param term the leader's term
+     * @param sequence 0: it is not answered
+     * @param lineage the leaderships
+     * @param active whether the leader's log has activated {@link FeatureLevel#LINEAGE}
+     */
+    record LineageIs(long term, long sequence, Lineage lineage, boolean active) implements LogRpc {}
+
+    /**
+     * The follower has dropped a message because it lacks the leader's {@link LineageIs}.
+     *
+     * @param term the follower's term
+     * @param sequence the message that was dropped
+     */
+    record LineageWanted(long term, long sequence) implements LogRpc {}
 }

@@ -19,9 +19,16 @@ import java.util.stream.Stream;
  * @param orders which orders these members, or earlier ones, have settled, the latest last; so that each takes effect
  *     once, whoever leads when it is repeated
  * @param featureLevel the active {@link FeatureLevel}, which every member must support
+ * @param deleted whether the group ends once this configuration is committed
  */
 public record Members(
-        List<Peer> voters, List<Peer> outgoing, List<Peer> learners, List<OrderId> orders, int featureLevel) {
+        List<Peer> voters,
+        List<Peer> outgoing,
+        List<Peer> learners,
+        List<OrderId> orders,
+        int featureLevel,
+        boolean deleted) {
+
     /** So many settled orders are remembered. Whoever repeats one waits for its answer still, and operators are few. */
     public static final int ORDERS_MAX = 64;
 
@@ -45,7 +52,7 @@ public record Members(
      * @param orders the settled admin requests, the latest last
      */
     public Members(List<Peer> voters, List<Peer> outgoing, List<Peer> learners, List<OrderId> orders) {
-        this(voters, outgoing, learners, orders, FeatureLevel.BASE);
+        this(voters, outgoing, learners, orders, FeatureLevel.BASE, false);
     }
 
     /**
@@ -78,7 +85,7 @@ public record Members(
      * @return members that remember what these remember
      */
     public Members then(List<Peer> voting, List<Peer> leaving, List<Peer> learning) {
-        return new Members(voting, leaving, learning, orders, featureLevel);
+        return new Members(voting, leaving, learning, orders, featureLevel, deleted);
     }
 
     /**
@@ -88,7 +95,12 @@ public record Members(
      * @return members that differ in nothing else
      */
     public Members withFeatureLevel(int level) {
-        return new Members(voters, outgoing, learners, orders, level);
+        return new Members(voters, outgoing, learners, orders, level, deleted);
+    }
+
+    /** {@return the last configuration of a group that is deleted} */
+    public Members asDeleted() {
+        return new Members(voters, outgoing, learners, orders, featureLevel, true);
     }
 
     /**
@@ -104,7 +116,7 @@ public record Members(
         LinkedHashSet<OrderId> all = new LinkedHashSet<>(orders);
         all.removeAll(settled);
         all.addAll(settled);
-        return new Members(voters, outgoing, learners, new ArrayList<>(all), featureLevel);
+        return new Members(voters, outgoing, learners, new ArrayList<>(all), featureLevel, deleted);
     }
 
     /**

@@ -46,4 +46,12 @@ public sealed interface NodeRpc extends Rpc {
      * @param message a heartbeat, or the answer to one
      */
     record Beat(String name, UUID group, UUID incarnation, ElectionRpc message) {}
+
+    /**
+     * Asks whether a node holds the tombstone of a group that it need not run. The envelope names the group's id.
+     * Answered with {@link FoundingRpc.Deleted}, or not at all.
+     *
+     * @param name the group's name
+     */
+    record IsDeleted(String name) implements NodeRpc {}
 }

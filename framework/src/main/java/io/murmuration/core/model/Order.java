@@ -58,4 +58,7 @@ public sealed interface Order {
      * @param to the name of a voter, or null for whichever voter is best suited
      */
     record HandOver(@Nullable String to) implements Order {}
+
+    /** The group is to end on all its members. */
+    record DeleteGroup() implements Order {}
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     it knows it; {@link Members#NONE} without a group
  * @param baseMembers the members in force at {@code base}
  * @param entries the log behind the base, without a gap
+ * @param metadata the commit index, the lineage and marks that keep the replica from running
  */
 public record Recovered(
         @Nullable UUID incarnation,
@@ -23,10 +24,34 @@ public record Recovered(
         EntryId base,
         Members founded,
         Members baseMembers,
-        List<Entry> entries) {
+        List<Entry> entries,
+        ReplicaMetadata metadata) {
+
     /** An empty store. */
     public static final Recovered NOTHING =
             new Recovered(null, null, Ballot.NONE, EntryId.NONE, Members.NONE, List.of());
+
+    /**
+     * A journal without metadata.
+     *
+     * @param incarnation this node's incarnation, or null if the store is empty
+     * @param group the group's id, or null if the group was not founded as far as this node knows
+     * @param ballot term and vote
+     * @param base the last entry that is no longer in the log
+     * @param founded the members at index 0
+     * @param baseMembers the members in force at {@code base}
+     * @param entries the log after the base, without a gap
+     */
+    public Recovered(
+            @Nullable UUID incarnation,
+            @Nullable UUID group,
+            Ballot ballot,
+            EntryId base,
+            Members founded,
+            Members baseMembers,
+            List<Entry> entries) {
+        this(incarnation, group, ballot, base, founded, baseMembers, entries, ReplicaMetadata.NONE);
+    }
 
     /**
      * What is known while the members are still those with which the group began.
@@ -54,7 +79,17 @@ public record Recovered(
      * @return this without entries
      */
     public Recovered withoutEntries() {
-        return new Recovered(incarnation, group, ballot, base, founded, baseMembers, List.of());
+        return new Recovered(incarnation, group, ballot, base, founded, baseMembers, List.of(), metadata);
+    }
+
+    /** {@return the last entry of the log} */
+    public EntryId last() {
+        return entries.isEmpty() ? base : entries.get(entries.size() - 1).id();
+    }
+
+    /** {@return the index up to which the log is known to be committed} */
+    public long commit() {
+        return Math.max(base.index(), metadata.commit());
     }
 
     /**

@@ -29,6 +29,11 @@ public final class Replay {
     /** Entries up to here were kept behind a snapshot and are not in the journal: a later base must include them. */
     private long owed;
 
+    private long commit;
+    private Lineage lineage = Lineage.EMPTY;
+    private @Nullable Halt halt;
+    private StoreRecord.@Nullable Erased erased;
+
     /**
      * The next record of the journal.
      *
@@ -52,6 +57,14 @@ public final class Replay {
         } else if (record instanceof SnapshotInstalled installed) {
             rebase(installed.base());
             keep(installed.kept());
+        } else if (record instanceof StoreRecord.CommitNoted noted) {
+            commit = Math.max(commit, noted.index());
+        } else if (record instanceof StoreRecord.LineageNoted noted) {
+            lineage = noted.lineage();
+        } else if (record instanceof StoreRecord.HaltSet set) {
+            halt = set.halt();
+        } else if (record instanceof StoreRecord.Erased tombstone) {
+            erase(tombstone);
         }
     }
 
@@ -76,7 +89,26 @@ public final class Replay {
                 end.term() <= ballot.term(),
                 () -> "The journal ends at " + end + ", but holds no ballot above term " + ballot.term()
                         + ": records are missing.");
-        return new Recovered(incarnation, group, ballot, base, founders, baseMembers, entries);
+        require(
+                commit <= end.index(),
+                () -> "The journal ends at " + end + ", but is committed up to " + commit + ": records are missing.");
+        ReplicaMetadata metadata = new ReplicaMetadata(commit, lineage, halt, erased);
+        return new Recovered(incarnation, group, ballot, base, founders, baseMembers, entries, metadata);
+    }
+
+    private void erase(StoreRecord.Erased tombstone) {
+        incarnation = null;
+        group = null;
+        ballot = Ballot.NONE;
+        base = EntryId.NONE;
+        founders = Members.NONE;
+        baseMembers = Members.NONE;
+        entries.clear();
+        owed = 0;
+        commit = 0;
+        lineage = Lineage.EMPTY;
+        halt = null;
+        erased = tombstone;
     }
 
     /** "The log from the first of these entries on is exactly these entries": truncation is a fact in the journal. */
@@ -85,6 +117,7 @@ public final class Replay {
         require(
                 from > base.index(),
                 () -> "The journal replaces index " + from + ", which lies in the prefix that ends at " + base + ".");
+        require(from > commit, () -> "The journal replaces index " + from + ", but is committed up to " + commit + ".");
         boolean floats = floats() && (entries.isEmpty() || from <= first());
         require(
                 floats || from <= end().index() + 1,

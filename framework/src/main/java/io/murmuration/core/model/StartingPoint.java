@@ -54,6 +54,10 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
             throw new InvariantViolation("The newest snapshot ends with " + last + ", but the journal's prefix with "
                     + base + ": two histories are mixed.");
         }
+        if (last.index() <= journal.commit()) {
+            throw new InvariantViolation("The newest snapshot ends with " + last
+                    + ", but the journal has committed another entry there: two histories are mixed.");
+        }
         return adopted(journal, last, members);
     }
 
@@ -93,7 +97,14 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
                 last);
         records.add(new SnapshotInstalled(base, null));
         Recovered recovered = new Recovered(
-                journal.incarnation(), journal.group(), ballot, last, journal.founded(), members, List.of());
+                journal.incarnation(),
+                journal.group(),
+                ballot,
+                last,
+                journal.founded(),
+                members,
+                List.of(),
+                journal.metadata());
         return new StartingPoint(recovered, State.SNAPSHOT, records);
     }
 }

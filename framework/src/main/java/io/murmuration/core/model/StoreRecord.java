@@ -93,4 +93,34 @@ public sealed interface StoreRecord {
      *     [A2]
      */
     record SnapshotInstalled(Base base, @Nullable EntryId kept) implements StoreRecord {}
+
+    /**
+     * The entries that precede this record are committed up to an index. It trails the actual commit index.
+     *
+     * @param index the index
+     */
+    record CommitNoted(long index) implements StoreRecord {}
+
+    /**
+     * The known leaderships. Repeated before each base, so that it never keeps old records from being deleted.
+     *
+     * @param lineage all of them
+     */
+    record LineageNoted(Lineage lineage) implements StoreRecord {}
+
+    /**
+     * The replica must not run from now on, or may run again.
+     *
+     * @param halt the reason, or null if an operator has lifted it
+     */
+    record HaltSet(@Nullable Halt halt) implements StoreRecord {}
+
+    /**
+     * A tombstone: all earlier records are void, and so are the snapshots of that incarnation.
+     *
+     * @param group the id of the group that the replica belonged to
+     * @param incarnation the replica's incarnation
+     * @param deleted true if the group was deleted, false if only this replica was removed
+     */
+    record Erased(UUID group, UUID incarnation, boolean deleted) implements StoreRecord {}
 }

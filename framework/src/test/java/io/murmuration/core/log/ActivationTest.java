@@ -21,6 +21,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Recovered;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +44,8 @@ class ActivationTest {
                 allowed,
                 Set.of("Tier#", "Tier#BASIC", "Tier#GOLD"),
                 Encoded::serializer,
-                command -> Set.of("Join", command.bytes()[0] == 0 ? "Tier#BASIC" : "Tier#GOLD"));
+                command -> Set.of("Join", command.bytes()[0] == 0 ? "Tier#BASIC" : "Tier#GOLD"),
+                Map.of());
         ReplicatedLog log = new ReplicatedLog(
                 peer(self),
                 new LogSettings(Logs.T, 64 << 20, 0, false, command -> true, Set.of("Join"), capabilities),

@@ -136,13 +136,13 @@ final class Callers implements Calls {
                         false,
                         world.now(),
                         waits,
-                        world.witness().committed()),
+                        world.watch().committed()),
                 node);
     }
 
     private void call(int caller, SimNode node, @Nullable Command<?> command, boolean local, long waits) {
         // What any node knows to be committed by now, no answer may leave out: told to somebody or not.
-        long floor = world.witness().committed();
+        long floor = world.watch().committed();
         SimCall call = new SimCall(history.size() + 1, caller, node.name(), command, local, world.now(), waits, floor);
         current[caller] = call;
         ask(call, node);

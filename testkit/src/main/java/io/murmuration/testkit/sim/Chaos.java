@@ -182,7 +182,7 @@ final class Chaos {
     private boolean mayLose(SimNode node) {
         for (RunningGroup group : world.groups()) {
             SimNode each = group.node(node.name());
-            if (each.lost() || !group.witness().founded() || !group.operators().survives(each)) {
+            if (each.lost() || !group.watch().founded() || !group.operators().survives(each)) {
                 return false;
             }
         }

@@ -140,6 +140,9 @@ final class ElectionShell implements Effect.Port {
     @Override
     public void leaderIs(long term, @Nullable String leader) {
         node.post(Actor.ELECTION, Actor.GATEWAY, new Effect.LeaderIs(term, leader));
+        if (node.allowsLineage()) {
+            node.post(Actor.ELECTION, Actor.GROUP, new Message.LeaderKnown(leader != null));
+        }
     }
 
     @Override

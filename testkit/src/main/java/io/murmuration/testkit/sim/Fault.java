@@ -78,5 +78,13 @@ public enum Fault {
     /** No fault: nodes are restarted with builds that allow a higher or a lower feature level, until all allow it. */
     UPGRADE,
     /** No fault: snapshots pause folding, as they do for a state that holds mutable collections. */
-    MUTABLE_STATE
+    MUTABLE_STATE,
+    /** No fault: a new group activates the latest feature level. Other groups use only the protocol of level 0. */
+    LATEST_LEVEL,
+    /** After the run, whose history it does not affect: a node is restored from an older copy of its disk. */
+    RESTORE_FROM_COPY,
+    /** After the run: a minority loses its disks and bootstraps a second group while the others are away. */
+    WIPED_FOUNDER,
+    /** After the run: the group is deleted while members crash or are away. */
+    DELETE_GROUP
 }

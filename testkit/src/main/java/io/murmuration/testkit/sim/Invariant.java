@@ -44,6 +44,9 @@ enum Invariant {
     FEATURE_LEVEL("A feature level is activated only while all members allow it, never falls, and precedes its use."),
     ENCODING("Every command, reply and state is the same after it was encoded and decoded."),
     STILL_STATE("Nothing is folded into a mutable state while its snapshot is being encoded."),
+    COMMIT_SURVIVES("A replica never gives up an entry that its journal notes as committed, nor reads before it."),
+    NO_FALSE_ALARM("A replica halts only if histories have forked, or its group was bootstrapped by mistake."),
+    INCIDENT_FOUND("A fork halts every member, a duplicate group halts, and a deleted group is erased everywhere."),
     LAW("What the user said of every state is true of every state."),
     LIVENESS("When faults end, a leader is elected, every open call ends, and all replicas become equal (§5.6).");
 

@@ -186,7 +186,7 @@ final class LeadershipWatch {
 
     /** Whether these can elect one of them. */
     private boolean decide(SimNode node, List<SimNode> some) {
-        Members members = world.witness().configurations().of(node);
+        Members members = world.watch().configurations().of(node);
         return Configurations.survives(members, voter -> some.stream().anyMatch(other -> voter.equals(other.self())));
     }
 

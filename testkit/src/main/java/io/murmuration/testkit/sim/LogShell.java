@@ -69,6 +69,10 @@ final class LogShell implements Port {
             perform(core.install(m.last(), m.members(), m.image(), now));
         } else if (message instanceof Message.Met m) {
             perform(core.members().met(m.peer(), moment(now)));
+        } else if (message instanceof Message.Describe m) {
+            perform(core.members().describe(m.peer(), m.group(), now));
+        } else if (message instanceof Message.Described m) {
+            perform(core.members().described(m.from(), m.leads()));
         } else if (message instanceof Pulled m) {
             perform(core.pulled(m.follower(), m.index(), now));
         } else {
@@ -130,7 +134,7 @@ final class LogShell implements Port {
     @Override
     public void write(Effect.Write effect) {
         node.world().witness().writes(node, effect.record());
-        node.post(Actor.LOG, Actor.STORE, new Message.Write(Actor.LOG, effect.sequence(), List.of(effect.record())));
+        node.post(Actor.LOG, Actor.STORE, new Message.Write(Actor.LOG, effect.sequence(), effect.records()));
     }
 
     @Override
@@ -233,5 +237,15 @@ final class LogShell implements Port {
     @Override
     public void warn(Effect.Warn effect) {
         // For operators; the trace shows what led to it.
+    }
+
+    @Override
+    public void describe(Effect.Describe effect) {
+        node.send(Actor.LOG, effect.node(), Actor.GROUP, effect.message());
+    }
+
+    @Override
+    public void deleted() {
+        node.post(Actor.LOG, Actor.GROUP, new Effect.Deleted());
     }
 }

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim;
 import io.murmuration.core.apply.Reader;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.Peer;
@@ -149,4 +150,13 @@ sealed interface Message {
 
     /** The paused snapshot at this index is encoded. */
     record Resume(long index) implements Message {}
+
+    /** Election has found or lost a leader. */
+    record LeaderKnown(boolean known) implements Message {}
+
+    /** A node that is not known as a member is to be told the members. */
+    record Describe(Peer peer, UUID group) implements Message {}
+
+    /** A leader does not count this node as a member. */
+    record Described(Peer from, FoundingRpc.Leads leads) implements Message {}
 }

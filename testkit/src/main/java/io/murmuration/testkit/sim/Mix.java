@@ -19,6 +19,16 @@ final class Mix {
     private static final double ORDERED = 0.4;
     private static final double FORGETFUL = 0.2;
     private static final double LATER = 0.25;
+    private static final double ACTIVATED = 0.7;
+
+    /** A restore has the most outcomes, so it is drawn more often. */
+    private static final List<Fault> INCIDENTS = List.of(
+            Fault.RESTORE_FROM_COPY,
+            Fault.RESTORE_FROM_COPY,
+            Fault.RESTORE_FROM_COPY,
+            Fault.WIPED_FOUNDER,
+            Fault.DELETE_GROUP);
+
     /** Whoever names so few kinds of fault wants to see most of them at once. */
     private static final int FEW = 5;
 
@@ -159,5 +169,20 @@ final class Mix {
     private double rate(Fault fault, double least, double most, SimRandom random) {
         double drawn = least * StrictMath.pow(most / least, random.nextDouble());
         return has(fault) ? drawn : 0;
+    }
+
+    /** Draws from a stream of its own too. An incident needs the latest level, and is the only one of its run. */
+    void drawIncident(Set<Fault> allowed, boolean oneGroup, SimRandom random) {
+        boolean few = allowed.size() <= FEW;
+        if (has(Fault.UPGRADE) || !random.chance(few ? NAMED : ACTIVATED)) {
+            return;
+        }
+        List<Fault> incidents = INCIDENTS.stream().filter(allowed::contains).toList();
+        if (allowed.contains(Fault.LATEST_LEVEL) || !incidents.isEmpty()) {
+            faults.add(Fault.LATEST_LEVEL);
+        }
+        if (oneGroup && !incidents.isEmpty() && (few || random.chance(NAMED))) {
+            faults.add(random.pick(incidents));
+        }
     }
 }

@@ -96,6 +96,11 @@ final class Network {
     }
 
     /** From now on nothing is lost, doubled or late, and no link is cut. */
+    /** Messages are lost, late and doubled again. */
+    void disturb() {
+        calm = false;
+    }
+
     void calm() {
         calm = true;
         Arrays.fill(cutUntil, 0);

@@ -81,7 +81,7 @@ final class Operators {
 
     private void order() {
         List<SimNode> up = world.nodes().stream().filter(SimNode::up).toList();
-        if (open == 0 && world.witness().founded() && !up.isEmpty()) {
+        if (open == 0 && world.watch().founded() && !up.isEmpty()) {
             Order order = draw();
             if (order != null) {
                 int patience = random.chance(0.2) ? 4 : PATIENCE_TIMEOUTS;
@@ -168,7 +168,7 @@ final class Operators {
         Set<String> names = new TreeSet<>();
         world.nodes().stream()
                 .filter(SimNode::leads)
-                .map(node -> world.witness().configurations().of(node))
+                .map(node -> world.watch().configurations().of(node))
                 .reduce((one, later) -> later)
                 .map(Members::voters)
                 .orElse(List.of())
@@ -195,7 +195,7 @@ final class Operators {
     /** Whether all that is in force or on its way can decide without this node. */
     boolean survives(SimNode without) {
         String name = without.name();
-        return world.witness().configurations().known().stream()
+        return world.watch().configurations().known().stream()
                         .allMatch(members -> Configurations.survives(
                                 members, peer -> able(peer) && !peer.node().equals(name)))
                 && targets.values().stream()

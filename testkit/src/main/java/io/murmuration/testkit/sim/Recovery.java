@@ -71,6 +71,9 @@ final class Recovery {
         lastCalls(call -> call.status == SimCall.Status.OK);
         await(this::level, "not all replicas have applied the same");
         equal();
+        if (members().featureLevel() >= FeatureLevel.LINEAGE) {
+            await(this::removedNodesKnow, "a node that was removed does not say so");
+        }
         if (world.mix().has(Fault.PRIORITIES)) {
             long patience = PREFERENCE_TIMEOUTS * timeout + 2 * faults;
             for (long waited = 0; waited < patience && !preferredLeads(); waited += timeout) {
@@ -93,6 +96,12 @@ final class Recovery {
                     call + " on " + call.node + " ended " + call.status + " (" + call.answer
                             + ") although nothing is wrong any more");
         }
+    }
+
+    private boolean removedNodesKnow() {
+        return waiting().stream()
+                .map(SimNode::log)
+                .allMatch(log -> log == null || log.members().whyOutside() != null);
     }
 
     /** Whether nobody who votes and is well has a higher priority than who leads. */
@@ -155,7 +164,7 @@ final class Recovery {
                 .filter(SimNode::leads)
                 .max(Comparator.comparing(
                         node -> Objects.requireNonNull(node.log()).fence()))
-                .map(node -> group.witness().configurations().of(node))
+                .map(node -> group.watch().configurations().of(node))
                 .orElse(Members.NONE);
     }
 

@@ -60,9 +60,9 @@ public record Report(
         long silences = 0;
         for (RunningGroup group : world.groups()) {
             group.callers().history().forEach(call -> ends.merge(call.status, 1L, Long::sum));
-            leaders += group.witness().leaders();
-            dozes += group.witness().sleepers().dozes();
-            silences += group.witness().sleepers().silences();
+            leaders += group.watch().leaders();
+            dozes += group.watch().sleepers().dozes();
+            silences += group.watch().sleepers().silences();
         }
         return new Report(
                 seed,

@@ -17,7 +17,8 @@ final class RunningGroup implements World {
     private final Callers callers;
     private final Operators operators;
     private final LeadershipWatch leadership;
-    private final Watch witness;
+    private final Watch watch;
+    private Witness witness;
 
     /**
      * A group without replicas.
@@ -41,7 +42,8 @@ final class RunningGroup implements World {
         this.leadership = new LeadershipWatch(
                 this, world.several() ? null : world.leadership().alone, world.standstills(), world.disks());
         Sleepers sleepers = new Sleepers(world.mix(), group.names().size());
-        this.witness = new Watch(group, sleepers, callers, operators::ended, leadership);
+        this.watch = new Watch(group, sleepers, callers, operators::ended, leadership);
+        this.witness = watch;
     }
 
     /** So many callers, and so many times as many in a crowd. */
@@ -148,8 +150,18 @@ final class RunningGroup implements World {
     }
 
     @Override
-    public Watch witness() {
+    public Witness witness() {
         return witness;
+    }
+
+    /** The checks of a run in which no operator makes a mistake. */
+    Watch watch() {
+        return watch;
+    }
+
+    /** An incident breaks Raft's assumptions, so other checks apply from now on. */
+    void checkBy(Witness checker) {
+        witness = checker;
     }
 
     @Override

@@ -233,4 +233,21 @@ final class SimDisk {
     List<StoreRecord> durable(int after) {
         return records.subList(Math.max(0, after - deleted), synced - deleted);
     }
+
+    /** What is durable, as a backup has it. */
+    record Copy(List<StoreRecord> records, int deleted, NavigableMap<Long, Blocks> snapshots, long saved) {}
+
+    Copy copy() {
+        return new Copy(List.copyOf(durable(0)), deleted, new TreeMap<>(snapshots), saved);
+    }
+
+    /** Replaces the contents while the node is down. */
+    void restore(Copy copy) {
+        wipe();
+        records.addAll(copy.records());
+        snapshots.putAll(copy.snapshots());
+        deleted = copy.deleted();
+        saved = copy.saved();
+        synced = count();
+    }
 }

@@ -2,12 +2,16 @@ package io.murmuration.testkit.sim;
 
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.election.Election;
+import io.murmuration.core.founding.HaltedReplica;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ElectionRpc;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Rpc;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +44,20 @@ final class SimNode {
     private @Nullable GatewayShell gateway;
     private @Nullable SimReplica replica;
 
+    private Startup startup;
+
+    /** Why the next replica of this process must halt or be erased. */
+    private @Nullable Halt pendingHalt;
+
+    private boolean pendingErase;
+
+    /**
+     * What an operator has configured.
+     *
+     * @param keptHistory the token of a halted replica that is to run again, or empty
+     */
+    record Startup(List<String> founders, boolean mayFound, String keptHistory) {}
+
     /** @param place which of the groups of its node it is */
     SimNode(SimHost host, int place, World world, SimGroup group, SimRandom random) {
         this.host = host;
@@ -47,6 +65,7 @@ final class SimNode {
         this.world = world;
         this.group = group;
         this.random = random;
+        this.startup = new Startup(group.founders(), true, "");
     }
 
     /** The only group of a machine of its own. */
@@ -76,6 +95,8 @@ final class SimNode {
         GatewayShell ended = gateway;
         forget();
         gateway = null;
+        pendingHalt = null;
+        pendingErase = false;
         disk.crash(kept);
         if (ended != null) {
             ended.open().forEach(call -> end(call, SimCall.Status.UNKNOWN, 0, "the process died"));
@@ -107,6 +128,56 @@ final class SimNode {
             post(Actor.GROUP, Actor.GATEWAY, new Message.ReplicaDown(why));
             stoppedIfIdle();
         });
+    }
+
+    /** The replica restarts as a halted one. */
+    void halt(Halt halt) {
+        world.witness().halts(this, halt);
+        pendingHalt = halt;
+        stopReplica("This replica halts.");
+    }
+
+    /** The replica restarts to write its tombstone. */
+    void erase() {
+        world.witness().deleted(this);
+        pendingErase = true;
+        stopReplica("The group was deleted.");
+    }
+
+    @Nullable
+    Halt pendingHalt() {
+        return pendingHalt;
+    }
+
+    void haltLifted() {
+        pendingHalt = null;
+    }
+
+    boolean pendingErase() {
+        return pendingErase;
+    }
+
+    Startup startup() {
+        return startup;
+    }
+
+    void configure(Startup next) {
+        startup = next;
+    }
+
+    boolean allowsLineage() {
+        return world.featureLevel(this) >= FeatureLevel.LINEAGE;
+    }
+
+    /** The replica, if it is halted. */
+    @Nullable
+    HaltedReplica halted() {
+        return replica == null ? null : replica.halted();
+    }
+
+    /** Whether the journal holds nothing but a tombstone. */
+    boolean erased() {
+        return replica != null && replica.erased();
     }
 
     /** The group is stopped on this node, as Murmuration#stop ends if nobody takes over; its neighbours go on. */

@@ -5,6 +5,7 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.founding.Founding;
+import io.murmuration.core.founding.HaltedReplica;
 import io.murmuration.core.log.Capabilities;
 import io.murmuration.core.log.Effect;
 import io.murmuration.core.log.LogSettings;
@@ -13,7 +14,10 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.NodeRpc.Beat;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
@@ -62,6 +66,13 @@ final class SimReplica implements Founding.Port {
     private @Nullable LogShell log;
     private @Nullable MachineShell machine;
     private @Nullable SnapshotsShell snapshots;
+    private @Nullable PeersShell peers;
+
+    /** Whether an {@link Message.AskAgain} is on its way. The first is sent when the replica starts. */
+    private boolean ticking = true;
+
+    /** A write is in flight after which the journal is read again. */
+    private boolean restarting;
 
     SimReplica(SimNode node, SimGroup group, Recovered recovered, SimRandom random) {
         this.node = node;
@@ -72,8 +83,13 @@ final class SimReplica implements Founding.Port {
                 : StartingPoint.of(recovered, newest.last(), newest.members());
         this.random = random;
         UUID fresh = recovered.incarnation() == null ? random.uuid() : NONE;
-        this.founding =
-                new Founding(node.name(), group.founders(), true, recovered.incarnation(), fresh, random.uuid());
+        this.founding = new Founding(
+                node.name(),
+                node.startup().founders(),
+                node.startup().mayFound(),
+                recovered.incarnation(),
+                fresh,
+                random.uuid());
         this.self = founding.self();
         founding.contacts(node.world().contacts());
     }
@@ -87,12 +103,36 @@ final class SimReplica implements Founding.Port {
     }
 
     void start() {
+        if (erased()) {
+            node.disk().snapshots().clear();
+            return;
+        }
+        UUID known = begin.recovered().group();
+        if (node.pendingErase() && known != null) {
+            writeAndRestart(List.of(new StoreRecord.Erased(known, self.incarnation(), true)));
+            return;
+        }
         adopting = !begin.records().isEmpty();
         if (adopting) {
             node.post(Actor.GROUP, Actor.STORE, new Message.Write(Actor.GROUP, ++writes, begin.records()));
         } else {
             found();
         }
+    }
+
+    /** Whether the journal holds nothing but a tombstone. */
+    boolean erased() {
+        return begin.recovered().metadata().erased() != null;
+    }
+
+    @Nullable
+    HaltedReplica halted() {
+        return peers == null || restarting ? null : peers.halted();
+    }
+
+    private void writeAndRestart(List<StoreRecord> records) {
+        restarting = true;
+        node.post(Actor.GROUP, Actor.STORE, new Message.Write(Actor.GROUP, ++writes, records));
     }
 
     private void found() {
@@ -124,6 +164,10 @@ final class SimReplica implements Founding.Port {
         }
         Message.Wire wire = Message.wire(message);
         if (wire != null && (!open || !Objects.equals(wire.group(), id))) {
+            boolean ofReplica = wire.body() instanceof LogRpc || wire.body() instanceof ElectionRpc;
+            if (open && ofReplica && !node.host().several()) {
+                shell(peers).monitor().heardOtherGroup(wire.from().node(), node.nanos());
+            }
             return;
         }
         if (wire != null) {
@@ -150,28 +194,25 @@ final class SimReplica implements Founding.Port {
             node.world().relieved(node);
         } else if (leaving) {
             return;
+        } else if (restarting || erased()) {
+            ending(message);
         } else if (message instanceof Message.Wire wire) {
             if (!adopting && wire.body() instanceof FoundingRpc body) {
-                perform(founding.on(wire.from().node(), body));
-                if (runs()) {
-                    founding.met(wire.from(), body)
-                            .ifPresent(peer -> node.post(Actor.GROUP, Actor.LOG, new Message.Met(peer)));
-                } else if (body instanceof FoundingRpc.Knows known) {
-                    tellMembers(known.members());
-                }
-                founding.elsewhere().ifPresent(other -> {
-                    if (!other.equals(elsewhere)) {
-                        elsewhere = other;
-                        node.post(Actor.GROUP, Actor.GATEWAY, new Message.GroupIs(other));
-                    }
-                });
+                receive(wire, body);
             }
+        } else if (message instanceof Message.LeaderKnown news) {
+            shell(peers).monitor().leaderKnown(news.known(), node.nanos());
+            keepTicking();
+        } else if (message instanceof Effect.Deleted) {
+            node.erase();
         } else if (message instanceof Effect.Identify asked) {
             perform(founding.identify(asked.node()));
         } else if (message instanceof Effect.Invite asked) {
             perform(founding.invite(asked.peer()));
         } else if (message instanceof Message.MembersAre known) {
             founding.membersAre(known.members());
+            shell(peers).monitor().membersAre(known.members());
+            shell(peers).monitor().levelIs(known.members().featureLevel());
             tellMembers(known.members());
             if (begin.state() == StartingPoint.State.LOST) {
                 node.post(Actor.GROUP, Actor.SNAPSHOTS, known);
@@ -181,11 +222,68 @@ final class SimReplica implements Founding.Port {
             found();
         } else if (message instanceof Message.Written) {
             perform(founding.written());
-        } else if (message instanceof Message.AskAgain && !runs()) {
-            if (!adopting) {
+        } else if (message instanceof Message.AskAgain) {
+            ticking = false;
+            if (peers != null) {
+                peers.tick();
+            } else if (!adopting) {
                 perform(founding.tick());
             }
+            keepTicking();
+        }
+    }
+
+    private void receive(Message.Wire wire, FoundingRpc body) {
+        PeersShell known = peers;
+        HaltedReplica halted = halted();
+        boolean foreign = known != null && wire.group() != null && !wire.group().equals(id);
+        boolean asks = body instanceof FoundingRpc.AreYouEmpty;
+        if ((asks || !foreign) && (halted == null || halted.answers(wire.group()))) {
+            perform(founding.on(wire.from().node(), body));
+        }
+        if (runs() && !(foreign && asks)) {
+            founding.met(wire.from(), body).ifPresent(peer -> node.post(Actor.GROUP, Actor.LOG, new Message.Met(peer)));
+        } else if (peers == null && body instanceof FoundingRpc.Knows other) {
+            tellMembers(other.members());
+        }
+        founding.elsewhere().ifPresent(other -> {
+            if (!other.equals(elsewhere)) {
+                elsewhere = other;
+                node.post(Actor.GROUP, Actor.GATEWAY, new Message.GroupIs(other));
+            }
+        });
+        if (known != null) {
+            keepTicking();
+            known.on(wire, body);
+        }
+    }
+
+    /** Nothing is left to do but to restart after the last write, or to answer from the tombstone. */
+    private void ending(Object message) {
+        StoreRecord.Erased tombstone = begin.recovered().metadata().erased();
+        if (message instanceof Message.Written) {
+            node.stopReplica("The journal is read again.");
+        } else if (tombstone != null
+                && message instanceof Message.Wire wire
+                && wire.body() instanceof NodeRpc.IsDeleted
+                && tombstone.group().equals(wire.group())) {
+            send(wire.from().node(), new FoundingRpc.Deleted(tombstone.group()));
+        }
+    }
+
+    private void keepTicking() {
+        if (!ticking && (peers == null || peers.needsTicks())) {
+            ticking = true;
             node.world().askAgain(node);
+        }
+    }
+
+    private void halt(HaltedReplica halted) {
+        if (halted.token().equals(node.startup().keptHistory())) {
+            node.haltLifted();
+            writeAndRestart(halted.resume(node.nanos(), node.millis()));
+        } else {
+            halted.records().forEach(this::persist);
         }
     }
 
@@ -221,12 +319,23 @@ final class SimReplica implements Founding.Port {
         }
         id = joined;
         self = peer;
+        peers = new PeersShell(node, peer, found);
+        Halt halt = found.metadata().halt() != null ? found.metadata().halt() : node.pendingHalt();
+        if (halt != null) {
+            halt(peers.haltFor(halt));
+        } else {
+            run(joined, peer, members, found);
+        }
+    }
+
+    private void run(UUID joined, Peer peer, Members members, Recovered found) {
         StateMachine<?> observed = group.machine()
                 .observed((command, meta, before, result) ->
                         node.world().witness().folded(node, command, meta, before, result));
         Limits limits = node.world().limits();
         machine = new MachineShell(
                 node, machine(new Blueprint<>(group.name(), peer, observed, group.codec(), limits.machine()), members));
+        machine.core().serveReadsFrom(found.commit());
         LogSettings settings = new LogSettings(
                 group.electionTimeout(),
                 limits.logBytesMax(),
@@ -238,7 +347,8 @@ final class SimReplica implements Founding.Port {
                         node.world().featureLevel(node),
                         Set.of(),
                         group.codec()::featureLevel,
-                        group.codec()::partsOf));
+                        group.codec()::partsOf,
+                        Map.of()));
         ReplicatedLog core = new ReplicatedLog(peer, settings, found);
         log = new LogShell(node, core);
         node.letIn();

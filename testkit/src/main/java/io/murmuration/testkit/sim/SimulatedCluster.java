@@ -261,12 +261,20 @@ public final class SimulatedCluster<S> {
         Trace lines = new Trace(trace);
         Simulation world = new Simulation(group, groups, faults, callers, workload, seed, lines);
         world.disks().delaySyncs(syncDelay.toNanos());
+        checked(world, lines, () -> world.run(lasting().toNanos()), () -> tell(world));
+        tell(world);
+        Report report = Report.of(seed, world, lines.digest());
+        checked(world, lines, world::runIncident, () -> {});
+        return report;
+    }
+
+    private void checked(Simulation world, Trace lines, Runnable part, Runnable onViolation) {
         try {
-            world.run(lasting().toNanos());
+            part.run();
         } catch (Violation violation) {
             Violation told = violation.told(seed, toString(), world, lines);
             try {
-                tell(world);
+                onViolation.run();
             } catch (RuntimeException thrown) {
                 told.addSuppressed(thrown);
             }
@@ -279,8 +287,6 @@ public final class SimulatedCluster<S> {
                             + ": " + broken,
                     broken);
         }
-        tell(world);
-        return Report.of(seed, world, lines.digest());
     }
 
     private Duration lasting() {

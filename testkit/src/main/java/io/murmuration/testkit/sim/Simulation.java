@@ -36,6 +36,7 @@ final class Simulation {
     private final SimRandom drifts;
     private final SimRandom ends;
     private final SimRandom strays;
+    private final SimRandom incidents;
     private final long[] localAt;
     private final long[] pausedUntil;
     private long now;
@@ -55,6 +56,10 @@ final class Simulation {
         mix.faults.addAll(leadership.faults);
         SimRandom upgrading = new SimRandom(~seed + 5);
         mix.drawLater(leadership.others(allowed), upgrading);
+        this.incidents = new SimRandom(~seed + 6);
+        if (!mix.faults.isEmpty() || allowed.size() < Fault.values().length) {
+            mix.drawIncident(leadership.others(allowed), among.count == 1, incidents);
+        }
         this.upgrades = new Upgrades(this, named.names().size(), upgrading);
         SimGroup first = named.foundedBy(mix.founders(named.names().size(), new SimRandom(~seed)));
         int nodes = first.names().size();
@@ -112,6 +117,11 @@ final class Simulation {
         upgrades.begin();
         goOnUntil(nanos);
         Recovery.demand(this);
+    }
+
+    /** What an operator does to the recovered group, if this run has an incident. */
+    void runIncident() {
+        Incident.run(this, incidents);
     }
 
     void goOnUntil(long time) {

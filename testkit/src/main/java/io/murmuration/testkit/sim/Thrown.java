@@ -1,5 +1,7 @@
 package io.murmuration.testkit.sim;
 
+import io.murmuration.core.apply.Diverged;
+import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.LostPatience;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,12 @@ final class Thrown {
                 throw violation;
             }
         }
-        if (!(thrown instanceof LostPatience)) {
+        if (thrown instanceof ForkDetected detected) {
+            node.halt(detected.fork());
+            return;
+        }
+        boolean expected = thrown instanceof Diverged && node.world().witness().hasForked();
+        if (!expected && !(thrown instanceof LostPatience)) {
             throw new Violation("CORE", String.valueOf(thrown.getMessage()), thrown);
         }
         world.trace(node.name() + " stops its replica: " + thrown.getMessage());

@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * Rolling upgrades and rollbacks, in runs with {@link Fault#UPGRADE}: each start of a process picks the feature level
- * that it allows. Mutable. Other runs stand for a group that has activated the latest level long ago.
+ * that it allows. Mutable. Other runs keep one level, and their commands need none.
  */
 final class Upgrades {
 
@@ -26,6 +26,7 @@ final class Upgrades {
         this.random = random;
         this.active = world.mix().has(Fault.UPGRADE);
         this.levels = new int[nodes];
+        Arrays.fill(levels, world.mix().has(Fault.LATEST_LEVEL) ? FeatureLevel.LATEST : FeatureLevel.BASE);
         this.pickedBy = new long[nodes];
         Arrays.fill(pickedBy, -1);
     }

@@ -13,7 +13,9 @@ import io.murmuration.core.model.StoreRecord;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ final class Watch implements Witness {
     private final Hearsay hearsay = new Hearsay();
     private final Sleepers sleepers;
     private final ActivationChecker activations;
+
+    /** By node: the commit index in its journal when its replica started. */
+    private final Map<String, Long> recoveredCommit = new HashMap<>();
 
     Watch(SimGroup group, Sleepers sleepers, Calls callers, Consumer<SimCall> orders) {
         this(group, sleepers, callers, orders, null);
@@ -149,6 +154,11 @@ final class Watch implements Witness {
         logs.requireOwn(node, recovered.group(), recovered);
         elections.recovered(node, recovered);
         logs.recovered(node, recovered);
+        recoveredCommit.put(node.name(), recovered.metadata().commit());
+        if (recovered.commit() > logs.committed()) {
+            throw Invariant.COMMIT_SURVIVES.violatedBy(node.name() + " has noted the commit index " + recovered.commit()
+                    + ", but only " + logs.committed() + " entries are committed.");
+        }
     }
 
     @Override
@@ -178,6 +188,10 @@ final class Watch implements Witness {
     @Override
     public void read(SimNode node, SimCall call, Object state, long applied) {
         outcomes.read(call, state, applied);
+        if (applied < recoveredCommit.getOrDefault(node.name(), 0L)) {
+            throw Invariant.COMMIT_SURVIVES.violatedBy(node.name() + " reads at index " + applied
+                    + " after restarting with " + recoveredCommit.get(node.name()) + " committed.");
+        }
     }
 
     Sleepers sleepers() {

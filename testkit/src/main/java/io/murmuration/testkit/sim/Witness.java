@@ -5,6 +5,7 @@ import io.murmuration.core.election.Role;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
@@ -79,4 +80,21 @@ interface Witness {
 
     /** A step is over. */
     default void stepped(SimNode node) {}
+
+    /** A replica is about to halt. Nothing justifies that unless an operator has made a mistake. */
+    default void halts(SimNode node, Halt halt) {
+        throw halt instanceof Halt.Fork fork
+                ? new Violation("CORE", fork.evidence())
+                : Invariant.NO_FALSE_ALARM.violatedBy(node.name() + " halts: " + halt);
+    }
+
+    /** A replica is about to be erased. */
+    default void deleted(SimNode node) {
+        throw Invariant.NO_FALSE_ALARM.violatedBy(node.name() + " is erased, but nobody has deleted its group.");
+    }
+
+    /** Whether replicas may have applied different entries. */
+    default boolean hasForked() {
+        return false;
+    }
 }

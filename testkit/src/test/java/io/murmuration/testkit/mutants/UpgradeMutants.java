@@ -46,7 +46,7 @@ final class UpgradeMutants {
                                 "an activated group is opened to older builds")
                         .patch(
                                 "core/model/Members.java",
-                                "new Members(voting, leaving, learning, orders, featureLevel)",
+                                "new Members(voting, leaving, learning, orders, featureLevel, deleted)",
                                 "new Members(voting, leaving, learning, orders)")
                         .inWorldsWith(UPGRADES)
                         .caughtBy("FEATURE_LEVEL"));

@@ -1,0 +1,242 @@
+package io.murmuration.core.founding;
+
+import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Notice;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Recovered;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Mutable. Finds out, for a running replica, what its own log cannot tell it: that another group has the same name,
+ * that this node was removed or the group deleted while it was away, or that another member has found a fork.
+ *
+ * <p>It asks with messages that every build reads. Newer ones are sent only at {@link FeatureLevel#LINEAGE}.
+ */
+public final class PeerMonitor {
+
+    /** In election timeouts: the first pause between two probes. Without a leader it doubles. */
+    private static final int PROBE_TIMEOUTS = 2;
+
+    private static final int PROBE_TIMEOUTS_MAX = 16;
+
+    /** After a start, nodes that are not members are probed this often: they would never speak to this group. */
+    private static final int START_PROBES = 5;
+
+    private static final int HINTS_MAX = 64;
+
+    private final Peer self;
+    private final UUID group;
+    private final Members founded;
+    private final long timeout;
+    private final boolean probes;
+    private final PeerPort port;
+    private final OtherGroups others;
+
+    /** Members as other nodes know them, among whom the leader may be. */
+    private final Set<String> hints = new TreeSet<>();
+
+    private Members members;
+    private int featureLevel;
+    private boolean hasLeader;
+    private int startProbes = START_PROBES;
+    private long startProbeAt;
+    private long pause;
+    private long probeAt;
+
+    /**
+     * Begins without a leader.
+     *
+     * @param self this replica
+     * @param recovered its journal, which must name a group
+     * @param timeoutNanos T
+     * @param probes false if this node holds {@link FeatureLevel#LINEAGE} back, so that it only answers
+     * @param port performs the effects
+     * @param now the monotonic clock
+     */
+    public PeerMonitor(Peer self, Recovered recovered, long timeoutNanos, boolean probes, PeerPort port, long now) {
+        this.self = self;
+        this.group = Objects.requireNonNull(recovered.group(), "A running replica has a group.");
+        this.founded = recovered.founded();
+        this.members = recovered.members();
+        this.featureLevel = members.featureLevel();
+        this.timeout = timeoutNanos;
+        this.probes = probes;
+        this.port = port;
+        this.others = new OtherGroups(timeoutNanos);
+        this.startProbeAt = now;
+        resetProbes(now);
+    }
+
+    /**
+     * The configuration in the log has changed.
+     *
+     * @param current the members
+     */
+    public void membersAre(Members current) {
+        members = current;
+    }
+
+    /**
+     * The feature level in the log has changed.
+     *
+     * @param level the level
+     */
+    public void levelIs(int level) {
+        featureLevel = level;
+    }
+
+    /**
+     * Election has found or lost a leader.
+     *
+     * @param known whether there is one
+     * @param now the monotonic clock
+     */
+    public void leaderKnown(boolean known, long now) {
+        if (known != hasLeader) {
+            hasLeader = known;
+            hints.clear();
+            resetProbes(now);
+        }
+    }
+
+    /**
+     * A replica has sent a message with another group id. It is told of this group, and answers with its own.
+     *
+     * @param node the sender
+     * @param now the monotonic clock
+     */
+    public void heardOtherGroup(String node, long now) {
+        if (others.mayReply(node, now)) {
+            port.send(node, new FoundingRpc.Knows(group, members.bare(), founded));
+        }
+    }
+
+    /**
+     * Takes a message of another node's GroupActor.
+     *
+     * @param from the sender
+     * @param theirs the sender's group, or null if it has none
+     * @param rpc the message
+     * @param now the monotonic clock
+     */
+    public void on(Peer from, @Nullable UUID theirs, FoundingRpc rpc, long now) {
+        if (rpc instanceof FoundingRpc.Deleted deleted) {
+            if (deleted.group().equals(group)) {
+                port.deleted();
+            }
+        } else if (theirs != null && !theirs.equals(group)) {
+            fromOtherGroup(from, rpc, now);
+        } else {
+            if ((theirs != null || rpc instanceof FoundingRpc.Empty) && others.forget(from.node())) {
+                port.otherGroups(others.notices());
+            }
+            if (theirs != null) {
+                fromOwnGroup(from, rpc);
+            }
+        }
+    }
+
+    /** {@return whether {@link #tick} is to be called, about twice per election timeout} */
+    public boolean needsTicks() {
+        return !others.isEmpty() || (probes && (!hasLeader || startProbes > 0));
+    }
+
+    /**
+     * Time has passed.
+     *
+     * @param contacts the nodes whose addresses are known
+     * @param now the monotonic clock
+     */
+    public void tick(Collection<String> contacts, long now) {
+        if (others.expire(now)) {
+            port.otherGroups(others.notices());
+        }
+        if (probes && startProbes > 0 && Deadline.due(startProbeAt, now)) {
+            startProbes--;
+            startProbeAt = now + PROBE_TIMEOUTS * timeout;
+            new TreeSet<>(contacts)
+                    .stream().filter(node -> members.named(node).isEmpty()).forEach(this::probe);
+        }
+        if (probes && !hasLeader && Deadline.due(probeAt, now)) {
+            pause = Math.min(2 * pause, PROBE_TIMEOUTS_MAX * timeout);
+            probeAt = now + pause;
+            askAround();
+        }
+    }
+
+    private void askAround() {
+        Set<String> nodes = new TreeSet<>(hints);
+        members.everyone().forEach(peer -> nodes.add(peer.node()));
+        nodes.remove(self.node());
+        for (String node : nodes) {
+            probe(node);
+            if (featureLevel >= FeatureLevel.LINEAGE) {
+                port.askIfDeleted(node);
+            }
+        }
+    }
+
+    private void probe(String node) {
+        if (!node.equals(self.node())) {
+            port.send(node, new FoundingRpc.AreYouEmpty());
+        }
+    }
+
+    private void fromOwnGroup(Peer from, FoundingRpc rpc) {
+        if (rpc instanceof FoundingRpc.Leads leads) {
+            port.described(from, leads);
+        } else if (rpc instanceof FoundingRpc.Forked forked && members.votes(from)) {
+            // A learner's or a former member's history cannot become this group's, so it halts nobody else.
+            port.halt(forked.fork());
+        } else if (rpc instanceof FoundingRpc.Knows known && !hasLeader) {
+            known.members().votingNodes().stream()
+                    .filter(node ->
+                            hints.size() < HINTS_MAX && members.named(node).isEmpty() && hints.add(node))
+                    .forEach(this::probe);
+        } else if (!members.contains(from)
+                && (rpc instanceof FoundingRpc.AreYouEmpty || rpc instanceof FoundingRpc.Forked)) {
+            port.describe(from);
+        }
+    }
+
+    private void fromOtherGroup(Peer from, FoundingRpc rpc, long now) {
+        if (rpc instanceof FoundingRpc.Leads leads && isDuplicateOf(leads.members())) {
+            port.halt(new Halt.Duplicate(leads.group(), leads.members()));
+        } else if (rpc instanceof FoundingRpc.Knows known) {
+            Notice notice = new Notice(from.node(), Sentences.otherGroup(self.node(), group, from.node(), known));
+            if (others.heard(notice, now)) {
+                port.otherGroups(others.notices());
+            }
+            heardOtherGroup(from.node(), now);
+            port.describe(from);
+        }
+    }
+
+    /**
+     * The evidence that this group is the accidental one: it has its initial members still, and a live group has all of
+     * them as members under other incarnations, and further voters. Two installations with the same node names fail the
+     * last condition, so neither halts the other.
+     */
+    private boolean isDuplicateOf(Members original) {
+        List<String> own = members.votingNodes();
+        return members.bare().equals(founded.bare())
+                && members.everyone()
+                        .allMatch(peer -> original.named(peer.node()).isPresent() && !original.contains(peer))
+                && !own.containsAll(original.votingNodes());
+    }
+
+    private void resetProbes(long now) {
+        pause = PROBE_TIMEOUTS * timeout;
+        probeAt = now + pause;
+    }
+}

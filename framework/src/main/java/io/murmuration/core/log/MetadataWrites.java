@@ -1,0 +1,92 @@
+package io.murmuration.core.log;
+
+import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.Lineage;
+import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.StoreRecord;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Mutable. Decides when the commit index and the lineage are stored. They share a write with entries, so that they cost
+ * no fsync of their own; the commit index is written alone only after the log has been idle for T.
+ */
+final class MetadataWrites {
+
+    /** Under load the commit index is stored this many times per T. */
+    private static final int NOTES_PER_TIMEOUT = 10;
+
+    private final LogState state;
+    private Lineage storedLineage;
+    private long storedCommit;
+    private long nextNoteAt = Deadline.NEVER;
+    private long idleAt = Deadline.NEVER;
+
+    MetadataWrites(LogState state, Recovered recovered) {
+        this.state = state;
+        this.storedLineage = recovered.metadata().lineage();
+        this.storedCommit = recovered.commit();
+    }
+
+    /** The log has opened. */
+    void start(long now) {
+        if (idleAt == Deadline.NEVER) {
+            idleAt = Deadline.after(now, timeout());
+            nextNoteAt = now;
+        }
+    }
+
+    /** The records to write before entries that have just been appended in memory. */
+    List<StoreRecord> beforeEntries(long now) {
+        idleAt = Deadline.after(now, timeout());
+        boolean commitDue = isCommitAhead() && Deadline.due(nextNoteAt, now);
+        boolean lineageDue = state.hasLineage() && !state.forks().lineage().equals(storedLineage);
+        if (!commitDue && !lineageDue) {
+            return List.of();
+        }
+        List<StoreRecord> records = new ArrayList<>(2);
+        if (commitDue) {
+            records.add(commitRecord(now));
+        }
+        if (lineageDue) {
+            records.add(lineageRecord());
+        }
+        return records;
+    }
+
+    /** The records to write before a base. */
+    List<StoreRecord> beforeBase() {
+        return state.hasLineage() || !storedLineage.equals(Lineage.EMPTY) ? List.of(lineageRecord()) : List.of();
+    }
+
+    long wakeAt() {
+        return isCommitAhead() && state.durability().isIdle() ? idleAt : Deadline.NEVER;
+    }
+
+    /** Writes the commit index alone, if it has advanced. */
+    void flush(long now) {
+        if (isCommitAhead()) {
+            idleAt = Deadline.after(now, timeout());
+            state.emit(new Effect.Write(state.durability().note(now), commitRecord(now)));
+        }
+    }
+
+    private boolean isCommitAhead() {
+        return state.commit() > storedCommit && state.hasLineage();
+    }
+
+    private StoreRecord commitRecord(long now) {
+        storedCommit = state.commit();
+        nextNoteAt = Deadline.after(now, timeout() / NOTES_PER_TIMEOUT);
+        return new StoreRecord.CommitNoted(storedCommit);
+    }
+
+    private StoreRecord lineageRecord() {
+        storedLineage = state.forks().lineage();
+        return new StoreRecord.LineageNoted(storedLineage);
+    }
+
+    private long timeout() {
+        return state.settings().timeoutNanos();
+    }
+}
