@@ -129,7 +129,7 @@ public final class Murmuration implements Extension {
     public CompletionStage<Void> stop(String group) {
         Replica<?> replica = replicas.get(group);
         Access client = clients.get(group);
-        return node.stop(group).whenCompleteAsync((stopped, failure) -> {
+        return node.stop(group).whenComplete((stopped, failure) -> {
             // Only these: whoever stops it too may hear of it first, and start it again.
             if (failure == null && replica != null) {
                 replicas.remove(group, replica);

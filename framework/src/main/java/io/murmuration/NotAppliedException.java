@@ -65,7 +65,8 @@ public abstract sealed class NotAppliedException extends MurmurationException {
 
     /**
      * No leader was found within the deadline: a majority of the group cannot be reached, or an election is going on.
-     * Or a command never left this node, since the leader did not answer those before it.
+     * Or a command never left this node, since the leader did not answer those before it. Or a confirmed read missed
+     * its deadline, for example behind a slow read function or fold; the message names the cause.
      */
     public static final class NoLeader extends NotAppliedException {
         private static final long serialVersionUID = 1L;

@@ -34,6 +34,17 @@ final class Callers {
         return system.dispatchers().lookup(DispatcherSelector.fromConfig("murmuration.callers-dispatcher"));
     }
 
+    /** {@return the same threads, or the submitting one once they have been shut down} */
+    static Executor orInline(Executor threads) {
+        return task -> {
+            try {
+                threads.execute(task);
+            } catch (RejectedExecutionException terminated) {
+                task.run();
+            }
+        };
+    }
+
     private Callers(Executor elsewhere, Executor executor) {
         this.elsewhere = elsewhere;
         this.executor = executor;
@@ -50,6 +61,11 @@ final class Callers {
         if (claim != null) {
             decided.add(() -> tell(claim, outcome));
         }
+    }
+
+    /** Runs other application code with the next {@link #tell}. The task must catch its own failures. */
+    void run(Runnable task) {
+        decided.add(task);
     }
 
     /** Nobody else completes what has been claimed. */

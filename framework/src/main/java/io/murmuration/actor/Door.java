@@ -1,39 +1,48 @@
 package io.murmuration.actor;
 
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.InternalActorRef;
+import org.apache.pekko.actor.VirtualPathContainer;
+import org.apache.pekko.dispatch.sysmsg.DeathWatchNotification;
+import org.apache.pekko.event.NoMarkerLogging$;
 
 /**
- * What other nodes reach by path: it stays while the actor behind it ends and is started anew. Artery keeps the actor
- * that it once found under a path, and would go on delivering to one that has ended. The order of a sender's messages
- * is kept.
+ * A reference without an actor behind it, which other nodes reach by path. It forwards on the sender's thread, so the
+ * order of a sender's messages is kept, and it still forwards after it has been removed from its parent.
+ *
+ * <p>An actor cannot do that job. Artery caches the reference that it once resolved for a path and offers no way to
+ * evict it, so a path whose actor has stopped stays dead for other nodes even after a new actor takes the name. Pekko
+ * has no public API for such a reference; this class and {@link Entrance} contain all use of the internal one.
  */
-final class Door {
-    private Door() {}
+final class Door extends VirtualPathContainer {
+    private final Consumer<Wire> receiver;
 
     /**
-     * Leads elsewhere from now on.
+     * Creates a reference that its parent does not list yet.
      *
-     * @param behind the actor behind the door; null while there is none, and what comes is lost, as any message may be
+     * @param parent the reference one level up
+     * @param path its own path
+     * @param receiver is given each message, on any thread
      */
-    record LeadTo(@Nullable ActorRef<? super Wire> behind) {}
-
-    /** A door that leads nowhere yet. */
-    static Behavior<Object> create() {
-        return leadingTo(null);
+    Door(InternalActorRef parent, ActorPath path, Consumer<Wire> receiver) {
+        super(parent.provider(), path, parent, NoMarkerLogging$.MODULE$);
+        this.receiver = receiver;
     }
 
-    private static Behavior<Object> leadingTo(@Nullable ActorRef<? super Wire> behind) {
-        return Behaviors.receive(Object.class)
-                .onMessage(Wire.class, wire -> {
-                    if (behind != null) {
-                        behind.tell(wire);
-                    }
-                    return Behaviors.same();
-                })
-                .onMessage(LeadTo.class, next -> leadingTo(next.behind()))
-                .build();
+    @Override
+    public void $bang(Object message, ActorRef sender) {
+        if (message instanceof Wire wire) {
+            receiver.accept(wire);
+        } else {
+            super.$bang(message, sender); // Passes an actor selection on to a child.
+        }
+    }
+
+    /** Reports its end as an actor would: the parent frees the name, and does not wait for it when it stops itself. */
+    @Override
+    public void stop() {
+        getParent().sendSystemMessage(new DeathWatchNotification(this, true, false));
     }
 }

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
  * Where other nodes reach the actors of a group on this node, through Artery and beside it.
  *
  * @param group the group's name
- * @param entrance the {@link Entrance}
+ * @param entrance the paths that Artery delivers to
  * @param links the connections beside Artery
  */
-record Doors(String group, ActorRef<Object> entrance, Links links) {
+record Doors(String group, Entrance entrance, Links links) {
     /** The group has been started, with or without a replica. */
     void open(ActorRef<GroupMessage> actor, ActorRef<GatewayMessage> gateway) {
-        entrance.tell(new Door.LeadTo(actor));
+        entrance.leadsTo(group, actor);
         turn(Entrance.GATEWAY, gateway);
     }
 
@@ -37,11 +37,11 @@ record Doors(String group, ActorRef<Object> entrance, Links links) {
     void shut() {
         close();
         turn(Entrance.GATEWAY, null);
-        entrance.tell(new Door.LeadTo(null));
+        entrance.leadsTo(group, null);
     }
 
     private void turn(String door, @Nullable ActorRef<? super Wire> actor) {
-        entrance.tell(new Entrance.Turn(door, actor));
+        entrance.leadsTo(group + "/" + door, actor);
         links.leadsTo(group + "/" + door, actor);
     }
 }

@@ -3,20 +3,23 @@ package io.murmuration.actor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.ActorCell;
+import org.apache.pekko.actor.InternalActorRef;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What other nodes reach of a group by path: {@code /system/murmuration/<group>}, which leads to its GroupActor, with a
- * {@link Door} for each of the others as a child. It stays from the group's first start until the node ends, also while
- * the group is stopped, for the reason for which a Door does.
+ * The paths under which other nodes reach this node's groups through Artery: {@code /system/murmuration/<group>} for
+ * the GroupActor, and a child path for each other actor. Every path is a {@link Door} that looks its actor up by name
+ * for each message, so a Door that Artery cached before a group was stopped serves the group's next start too.
+ *
+ * <p>Holds entries only for groups that are running.
  */
 final class Entrance {
-    /** The names of its doors, which are part of the protocol. */
+    /** The names of the child paths, which are part of the protocol. */
     static final String GATEWAY = "gateway";
 
     static final String ELECTION = "election";
@@ -24,43 +27,54 @@ final class Entrance {
     static final String MACHINE = "machine";
     static final String SNAPSHOTS = "snapshots";
 
-    private static final List<String> DOORS = List.of(GATEWAY, ELECTION, LOG, MACHINE, SNAPSHOTS);
+    private static final List<String> CHILDREN = List.of(GATEWAY, ELECTION, LOG, MACHINE, SNAPSHOTS);
 
-    private Entrance() {}
+    private final ActorCell parent;
+    private final Map<String, Door> groups = new HashMap<>();
+    private final Map<String, ActorRef<? super Wire>> receivers = new ConcurrentHashMap<>();
 
-    /**
-     * One of the doors leads elsewhere from now on.
-     *
-     * @param door which
-     * @param behind the actor behind it; null while there is none
-     */
-    record Turn(String door, @Nullable ActorRef<? super Wire> behind) {}
+    /** Creates an entrance below an actor, which alone may call {@link #add} and {@link #remove}. */
+    Entrance(ActorContext<?> parent) {
+        this.parent = (ActorCell) Adapter.toClassic(parent);
+    }
 
-    /** An entrance that leads nowhere yet, and so do its doors. */
-    static Behavior<Object> create() {
-        return Behaviors.setup(context -> {
-            Map<String, ActorRef<Object>> doors = new HashMap<>();
-            for (String name : DOORS) {
-                doors.put(name, context.spawn(Door.create(), name, DispatcherSelector.sameAsParent()));
+    /** Creates the paths of a group. They drop messages until {@link #leadsTo} names a receiver. */
+    void add(String group) {
+        Door door = door(parent.self(), group, group);
+        CHILDREN.forEach(child -> door.addChild(child, door(door, child, group + "/" + child)));
+        parent.reserveChild(group);
+        var unused = parent.initChild(door);
+        groups.put(group, door);
+    }
+
+    private Door door(InternalActorRef above, String name, String path) {
+        return new Door(above, above.path().child(name), wire -> {
+            ActorRef<? super Wire> receiver = receivers.get(path);
+            if (receiver != null) {
+                receiver.tell(wire);
             }
-            return leadingTo(null, doors);
         });
     }
 
-    private static Behavior<Object> leadingTo(
-            @Nullable ActorRef<? super Wire> group, Map<String, ActorRef<Object>> doors) {
-        return Behaviors.receive(Object.class)
-                .onMessage(Wire.class, wire -> {
-                    if (group != null) {
-                        group.tell(wire);
-                    }
-                    return Behaviors.same();
-                })
-                .onMessage(Turn.class, turn -> {
-                    Objects.requireNonNull(doors.get(turn.door())).tell(new Door.LeadTo(turn.behind()));
-                    return Behaviors.same();
-                })
-                .onMessage(Door.LeadTo.class, next -> leadingTo(next.behind(), doors))
-                .build();
+    /** Removes the paths of a group, if it has any. The name is free before the parent handles its next message. */
+    void remove(String group) {
+        Door door = groups.remove(group);
+        if (door != null) {
+            door.stop();
+        }
+    }
+
+    /**
+     * Sets the receiver of a path. Thread-safe.
+     *
+     * @param path below {@code /system/murmuration}
+     * @param actor null to drop its messages, as the network may
+     */
+    void leadsTo(String path, @Nullable ActorRef<? super Wire> actor) {
+        if (actor == null) {
+            receivers.remove(path);
+        } else {
+            receivers.put(path, actor);
+        }
     }
 }

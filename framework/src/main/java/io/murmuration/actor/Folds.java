@@ -9,9 +9,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
-import org.apache.pekko.dispatch.ForkJoinExecutorConfigurator;
 
-/** The executor of the dispatcher on which commands are folded and queries answered: {@link Guests} with a pool. */
+/**
+ * The executor of the dispatcher on which commands are folded and queries answered: {@link Guests} with an
+ * {@link ElasticPool}.
+ */
 public final class Folds extends AbstractExecutorService {
     private final ExecutorService pool;
     private final Guests guests;
@@ -53,7 +55,7 @@ public final class Folds extends AbstractExecutorService {
 
     /** Made by Pekko for {@code executor = "io.murmuration.actor.Folds$Configurator"}. */
     public static final class Configurator extends ExecutorServiceConfigurator {
-        private final ForkJoinExecutorConfigurator pool;
+        private final ElasticPool.Configurator pool;
 
         /**
          * Reads {@code fork-join-executor} of the dispatcher: the pool.
@@ -63,7 +65,7 @@ public final class Folds extends AbstractExecutorService {
          */
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);
-            this.pool = new ForkJoinExecutorConfigurator(config.getConfig("fork-join-executor"), prerequisites);
+            this.pool = new ElasticPool.Configurator(config, prerequisites);
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.murmuration.actor.GatewayMessage.Asked;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
 import io.murmuration.core.client.Effect;
+import io.murmuration.core.client.Failure;
 import io.murmuration.core.client.Request;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -43,6 +45,12 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
     /** The Machine has carried out these reads. */
     private record ReadsDone(long handedOver, List<Long> numbers) implements GatewayMessage {}
 
+    /** A query of another node has been decoded. */
+    private record Decoded(GatewayMessage.Read read, Consumer<String> delayed) implements GatewayMessage {}
+
+    /** It is time to tell other nodes why their queries are slow. */
+    private record ReportDelays() implements GatewayMessage {}
+
     /** Pekko's scheduler takes no delay above 248 days, and waking early does no harm. */
     private static final long WAIT_MAX_NANOS = 3_600_000_000_000L;
 
@@ -59,7 +67,7 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
     private final Subscriptions subscriptions = new Subscriptions();
 
     private final Long2ObjectHashMap<Promise> commands = new Long2ObjectHashMap<>();
-    private final Long2ObjectHashMap<GatewayMessage.Read> reads = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<PendingRead> reads = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<Promise> queries = new Long2ObjectHashMap<>();
     private final CompletableFuture<String> stopped;
     private long lastNumber;
@@ -67,6 +75,9 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
 
     private @Nullable UUID id;
     private @Nullable Neighbours replica;
+    private MachineActivity activity = new MachineActivity(System::nanoTime);
+    private boolean leads;
+    private boolean reportsDelays;
     private String role = "recovering";
     private String why = "The replica is being started.";
     /** Why the replica has stopped, until a command is answered: it may have been started anew, and stop again. */
@@ -140,6 +151,8 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
                 .onMessage(Wire.class, this::onWire)
                 .onMessage(Flush.class, flush -> perform(client.flush(System.nanoTime())))
                 .onMessage(ReadsDone.class, this::onReadsDone)
+                .onMessage(Decoded.class, this::onDecoded)
+                .onMessage(ReportDelays.class, this::onReportDelays)
                 .onMessage(
                         GatewayMessage.AskThese.class,
                         these -> perform(client.members(these.nodes(), System.nanoTime())))
@@ -174,7 +187,7 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
             commands.put(request.number(), ask.outcome());
             effects = client.ask(request, ask.command(), now);
         } else if (asked instanceof GatewayMessage.Read read) {
-            reads.put(request.number(), read);
+            reads.put(request.number(), new PendingRead(read, null));
             effects = read.local() ? client.readLocal(request, now) : client.read(request, now);
         } else if (asked instanceof GatewayMessage.Query query) {
             queries.put(request.number(), query.outcome());
@@ -197,8 +210,41 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
         if (desk == null || replica == null || known == null) {
             QueryDesk.refuse(node, routes, wire, query, why);
         } else {
-            desk.serve(known, wire.from().node(), query, read -> take(read, System.nanoTime()));
+            ActorRef<GatewayMessage> self = getContext().getSelf();
+            desk.serve(
+                    known,
+                    wire.from().node(),
+                    query,
+                    callers::run,
+                    (read, delayed) -> self.tell(new Decoded(read, delayed)));
         }
+    }
+
+    private Behavior<GatewayMessage> onDecoded(Decoded query) {
+        Request request =
+                new Request(++lastNumber, query.read().askedAt(), query.read().deadline());
+        reads.put(request.number(), new PendingRead(query.read(), query.delayed()));
+        reportDelaysLater();
+        return perform(client.read(request, System.nanoTime()));
+    }
+
+    private void reportDelaysLater() {
+        if (!reportsDelays) {
+            reportsDelays = true;
+            timers.startSingleTimer(
+                    new ReportDelays(), settings.electionTimeout().dividedBy(10));
+        }
+    }
+
+    private Behavior<GatewayMessage> onReportDelays(ReportDelays due) {
+        reportsDelays = false;
+        long now = System.nanoTime();
+        for (PendingRead read : reads.values()) {
+            if (replica == null || read.reportDelay(group, activity, leads, now)) {
+                reportDelaysLater();
+            }
+        }
+        return this;
     }
 
     private Behavior<GatewayMessage> onWire(Wire wire) {
@@ -227,6 +273,7 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
         if (replica == null) {
             return this;
         }
+        leads = node.equals(news.leader());
         subscriptions.leaderIs(news.term(), news.leader());
         return perform(client.leaderIs(news.term(), news.leader(), System.nanoTime()));
     }
@@ -235,6 +282,8 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
         boolean another = id != null && !id.equals(up.group());
         id = up.group();
         replica = up.neighbours();
+        activity = up.activity();
+        leads = false;
         subscriptions.up(up.neighbours().machine());
         return perform(client.up(another, System.nanoTime()));
     }
@@ -353,11 +402,20 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
 
     @Override
     public void fail(Effect.Fail fail) {
-        RuntimeException exception = Replies.exception(fail, trouble);
-        GatewayMessage.Read read = reads.remove(fail.number());
+        PendingRead read = reads.remove(fail.number());
+        RuntimeException exception = Replies.exception(read == null ? fail : withCause(fail, read), trouble);
         callers.decided(commands.remove(fail.number()), caller -> caller.fail(exception));
         callers.decided(queries.remove(fail.number()), caller -> caller.fail(exception));
         callers.decided(read == null ? null : read.outcome(), caller -> caller.fail(exception));
+    }
+
+    /** The core knows that a read was late, but not what the Machine did meanwhile. */
+    private Effect.Fail withCause(Effect.Fail fail, PendingRead read) {
+        if (replica == null || fail.failure() == Failure.OVERLOADED || !read.isOverdue(System.nanoTime())) {
+            return fail;
+        }
+        String cause = read.whyLate(group, activity, leads, fail.sentence());
+        return new Effect.Fail(fail.number(), fail.failure(), cause, fail.retryAfter());
     }
 
     @Override
@@ -365,19 +423,24 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
         if (replica == null) {
             return;
         }
-        List<GatewayMessage.Read> asked = new ArrayList<>(query.numbers().size());
+        MachineActivity machine = activity;
+        MachineActivity.Sample handedOver = machine.sample();
+        List<PendingRead> asked = new ArrayList<>(query.numbers().size());
         for (long number : query.numbers()) {
-            GatewayMessage.Read read = reads.get(number);
+            PendingRead read = reads.get(number);
             if (read != null) {
+                read.handOver(query.index(), handedOver);
                 asked.add(read);
             }
         }
         ReadsDone done = new ReadsDone(query.handedOver(), query.numbers());
         Callers readers = callers.forAnotherThread();
         replica.machine().tell(new MachineMessage.Read(query.index(), (state, applied) -> {
+            MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
             try {
                 asked.forEach(read -> read.carryOut(state, applied, readers));
             } finally {
+                machine.begin(interrupted);
                 readers.tell();
             }
             getContext().getSelf().tell(done);

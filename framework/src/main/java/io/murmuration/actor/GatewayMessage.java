@@ -25,8 +25,9 @@ interface GatewayMessage {
      *
      * @param group the group's id
      * @param neighbours the actors of the replica
+     * @param activity what its Machine spends its time on
      */
-    record ReplicaUp(UUID group, Neighbours neighbours) implements GatewayMessage {}
+    record ReplicaUp(UUID group, Neighbours neighbours, MachineActivity activity) implements GatewayMessage {}
 
     /**
      * The replica does not run: reads on this node wait for its return until their deadline. Commands go on.

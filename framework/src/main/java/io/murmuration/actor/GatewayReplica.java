@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -38,6 +40,9 @@ import org.slf4j.LoggerFactory;
  */
 final class GatewayReplica<S> implements Replica<S> {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayReplica.class);
+
+    /** Not the JDK's timer of all futures, which runs the application's continuations and may be blocked by one. */
+    private static final ScheduledExecutorService TIMER = timer();
 
     private final String group;
     private final ActorRef<GatewayMessage> gateway;
@@ -65,6 +70,18 @@ final class GatewayReplica<S> implements Replica<S> {
         this.codec = codec;
         this.watching = new Watching<>(group, gateway, settings.watchBytesMax());
         access.stopped().thenAccept(watching::stop);
+    }
+
+    private static ScheduledExecutorService timer() {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "murmuration-status-timeout");
+            thread.setDaemon(true);
+            return thread;
+        });
+        timer.setRemoveOnCancelPolicy(true);
+        timer.setKeepAliveTime(1, TimeUnit.MINUTES);
+        timer.allowCoreThreadTimeOut(true);
+        return timer;
     }
 
     @Override
@@ -208,15 +225,9 @@ final class GatewayReplica<S> implements Replica<S> {
         return said(Explaining::explain);
     }
 
-    /** What callers do with it holds up neither an actor nor the one timer of all futures. */
+    /** What callers do with it holds up neither an actor nor the timer. */
     private <T> CompletionStage<T> said(Function<Parts, T> words) {
-        return parts().thenApplyAsync(words, task -> {
-            try {
-                elsewhere.execute(task);
-            } catch (RejectedExecutionException ended) {
-                task.run();
-            }
-        });
+        return parts().thenApplyAsync(words, Callers.orInline(elsewhere));
     }
 
     private CompletionStage<Parts> parts() {
@@ -228,6 +239,7 @@ final class GatewayReplica<S> implements Replica<S> {
             parts.complete(Parts.down(group, null, settings, "stopped", why, List.of()));
         }
         Parts silent = Parts.down(group, null, settings, "stalled", "This node's Gateway does not answer.", List.of());
-        return parts.completeOnTimeout(silent, 2, TimeUnit.SECONDS);
+        Future<?> timeout = TIMER.schedule(() -> parts.complete(silent), 2, TimeUnit.SECONDS);
+        return parts.whenComplete((answer, never) -> timeout.cancel(false));
     }
 }

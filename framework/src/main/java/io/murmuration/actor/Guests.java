@@ -1,6 +1,7 @@
 package io.murmuration.actor;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -55,11 +56,15 @@ final class Guests implements Executor {
     @Override
     public void execute(Runnable task) {
         Loop loop = Loop.current();
-        if (loop == null || (coresLeft && loop.isBusy()) || clock.getAsLong() - apartUntil < 0) {
+        if (loop == null || (coresLeft && loop.isBusy()) || isApart(loop, clock.getAsLong())) {
             elsewhere.execute(task);
         } else {
-            loop.execute(new Visit(task));
+            loop.execute(new Visit(loop, task));
         }
+    }
+
+    private boolean isApart(Loop loop, long now) {
+        return now - apartUntil < 0 || loop.barsGuests(now);
     }
 
     private void stayApart() {
@@ -67,15 +72,20 @@ final class Guests implements Executor {
     }
 
     private final class Visit implements Loop.Guest {
+        private final Loop loop;
         private final Runnable task;
 
-        Visit(Runnable task) {
+        Visit(Loop loop, Runnable task) {
+            this.loop = loop;
             this.task = task;
         }
 
         @Override
         public void run() {
             long began = clock.getAsLong();
+            if (loop.barsGuests(began) && movedElsewhere()) {
+                return;
+            }
             task.run();
             int slow = clock.getAsLong() - began > SLOW_NANOS ? slowInARow + 1 : 0;
             if (slow >= SLOW_IN_A_ROW) {
@@ -84,9 +94,19 @@ final class Guests implements Executor {
             slowInARow = slow;
         }
 
+        private boolean movedElsewhere() {
+            try {
+                elsewhere.execute(task);
+                return true;
+            } catch (RejectedExecutionException terminated) {
+                return false;
+            }
+        }
+
         @Override
         public void outstayed() {
             stayApart();
+            loop.barGuestsUntil(apartUntil);
             if (task instanceof Shared shared) {
                 shared.heldUp();
             }

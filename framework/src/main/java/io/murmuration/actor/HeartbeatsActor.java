@@ -199,7 +199,8 @@ final class HeartbeatsActor extends AbstractBehavior<Object> {
 
     private Behavior<Object> onWire(Wire wire) {
         tell(vigil.heard(wire.from(), System.nanoTime()));
-        if (wire.body() instanceof Left left) {
+        // Vigil remembers a Left until the group ends here, so it is not told of groups that do not run here.
+        if (wire.body() instanceof Left left && elections.containsKey(left.name())) {
             tell(vigil.left(wire.from().node(), left.name(), System.nanoTime()));
         } else if (wire.body() instanceof Beats beats) {
             for (Heartbeats.Arrived beat : Heartbeats.arrived(wire.from().node(), beats)) {
@@ -235,7 +236,10 @@ final class HeartbeatsActor extends AbstractBehavior<Object> {
     }
 
     private void ended(String group) {
-        vigil.ended(group).forEach(node -> others.apply(node).tell(new Wire(null, self, new Left(group))));
+        for (String node : vigil.ended(group)) {
+            others.apply(node).tell(new Wire(null, self, new Left(group)));
+            vigil.speaks(node, group); // Drops the record that this node left the group first.
+        }
         keepWatch();
     }
 }

@@ -19,15 +19,26 @@ final class InitialStates {
 
     private static final long BYTES_MAX = Integer.MAX_VALUE - 64;
 
-    /** One for each mutable initial state that is in use and still reachable. */
+    /** One for each mutable initial state that is in use and still reachable. Guarded by the class. */
     private static final List<Used> USED = new ArrayList<>();
 
+    /** Serializers run under its own lock, so one that blocks holds up only replicas with the same initial state. */
+    private static final class Used {
+        final WeakReference<Object> state;
+
+        /** Null until the first replica has taken the object. */
+        volatile @Nullable Contents first;
+
+        Used(Object state) {
+            this.state = new WeakReference<>(state);
+        }
+    }
+
     /**
-     * @param unmodified its first contents; null if it cannot be encoded at all
-     * @param copyable whether those decode to the same value
+     * @param encoded null if the state cannot be encoded at all
+     * @param copyable whether it decodes to the same value
      */
-    private record Used(
-            WeakReference<Object> state, @Nullable EncodedState unmodified, boolean copyable) {}
+    private record Contents(@Nullable EncodedState encoded, boolean copyable) {}
 
     private InitialStates() {}
 
@@ -38,19 +49,23 @@ final class InitialStates {
      * @throws IllegalStateException if a fold has modified it, and it cannot be copied
      */
     @SuppressWarnings("unchecked") // the copy is decoded from the bytes of an S
-    static synchronized <S> S unshared(S initial, Codec codec) {
-        USED.removeIf(used -> used.state().refersTo(null));
-        Used used = find(initial);
-        if (used == null) {
-            if (!codec.isImmutable(initial)) {
-                USED.add(capture(initial, codec));
-            }
+    static <S> S unshared(S initial, Codec codec) {
+        if (!isInUse(initial) && codec.isImmutable(initial)) {
             return initial;
         }
-        if (used.copyable() && used.unmodified() != null) {
-            return (S) codec.decodeState(used.unmodified());
+        Used used = register(initial);
+        Contents first;
+        synchronized (used) {
+            first = used.first;
+            if (first == null) {
+                used.first = capture(initial, codec);
+                return initial;
+            }
         }
-        if (!Objects.equals(used.unmodified(), capture(initial, codec).unmodified())) {
+        if (first.copyable() && first.encoded() != null) {
+            return (S) codec.decodeState(first.encoded());
+        }
+        if (!Objects.equals(first.encoded(), capture(initial, codec).encoded())) {
             throw new IllegalStateException("A fold has modified the initial state "
                     + initial.getClass().getName()
                     + ", which does not survive encoding and so cannot be copied. The log would be applied to it"
@@ -61,22 +76,33 @@ final class InitialStates {
 
     /** Whether a replica has this object as its state, and may be modifying it. */
     static synchronized boolean isInUse(Object initial) {
-        return find(initial) != null;
+        Used used = find(initial);
+        return used != null && used.first != null;
+    }
+
+    private static synchronized Used register(Object initial) {
+        Used used = find(initial);
+        if (used == null) {
+            used = new Used(initial);
+            USED.add(used);
+        }
+        return used;
     }
 
     private static @Nullable Used find(Object initial) {
+        USED.removeIf(used -> used.state.refersTo(null));
         return USED.stream()
-                .filter(used -> used.state().refersTo(initial))
+                .filter(used -> used.state.refersTo(initial))
                 .findFirst()
                 .orElse(null);
     }
 
-    private static Used capture(Object initial, Codec codec) {
+    private static Contents capture(Object initial, Codec codec) {
         try {
             Verification<EncodedState> result = codec.encodeAndVerifyState(initial, BYTES_MAX, FeatureLevel.LATEST);
-            return new Used(new WeakReference<>(initial), result.encoded(), result.failure() == null);
+            return new Contents(result.encoded(), result.failure() == null);
         } catch (Codec.CodecException unencodable) {
-            return new Used(new WeakReference<>(initial), null, false);
+            return new Contents(null, false);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.apply.Machine;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
@@ -53,8 +54,10 @@ record Introduction(
         ReplicaContext whole = joined.with(recovered);
         // Log may drop what nobody else must keep then.
         ReplicaContext lean = joined.with(recovered.withoutEntries());
+        Machine<?> core = from.machine(lean, machine, codec);
+        MachineActivity activity = new MachineActivity(System::nanoTime);
         ActorRef<MachineMessage> fold = children.child(
-                MachineActor.create(lean, from.machine(lean, machine, codec)),
+                activity.of(MachineActor.create(lean, core), core),
                 "machine-behind",
                 DispatcherSelector.fromConfig(MachineActor.DISPATCHER));
         DispatcherSelector same = DispatcherSelector.sameAsParent();
@@ -72,7 +75,7 @@ record Introduction(
             log.tell(new SnapshotsMessage.Compact(held));
         }
         fold.tell(neighbours);
-        gateway.tell(new GatewayMessage.ReplicaUp(lean.id(), neighbours));
+        gateway.tell(new GatewayMessage.ReplicaUp(lean.id(), neighbours, activity));
         if (from.withoutState()) {
             // Before Election moves the fence: Log tells then who the members are, which may be others already.
             snapshots.tell(from.seed(lean.self()));

@@ -83,6 +83,9 @@ final class Loop implements Executor {
     private volatile boolean ended;
     private volatile Shift shift;
 
+    /** Until when no guest is to run here, on the clock of {@link Guests}; null if none has ever held the loop up. */
+    private volatile @Nullable Long guestsBarredUntil;
+
     // Of the loop's thread.
     private long turns;
     private boolean behind;
@@ -199,11 +202,27 @@ final class Loop implements Executor {
             Runnable late = now.task;
             seen = 0;
             shift = new Shift();
-            shift.thread.start();
-            if (late instanceof Guest guest) {
-                guest.outstayed();
+            try {
+                // First, so that the new thread does not run the next guest.
+                if (late instanceof Guest guest) {
+                    guest.outstayed();
+                }
+            } finally {
+                shift.thread.start();
             }
         }
+    }
+
+    /**
+     * A guest has held the loop up: others, of any group, would each do so in turn if they block for the same reason.
+     */
+    void barGuestsUntil(long nanos) {
+        guestsBarredUntil = nanos;
+    }
+
+    boolean barsGuests(long nanos) {
+        Long until = guestsBarredUntil;
+        return until != null && nanos - until < 0;
     }
 
     /** Whether more waits to be run. */

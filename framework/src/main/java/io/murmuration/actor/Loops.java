@@ -33,8 +33,8 @@ public final class Loops extends AbstractExecutorService {
     /** So often it is looked whether a task keeps a loop from going on. */
     private static final Duration LOOK = Duration.ofMillis(10);
 
-    /** Elections, the doors to them, and who speaks for all of them. */
-    private static final Set<String> URGENT = Set.of(ElectionActor.NAME, Entrance.ELECTION, HeartbeatsActor.NAME);
+    /** The Elections, and the actor that carries their heartbeats. */
+    private static final Set<String> URGENT = Set.of(ElectionActor.NAME, HeartbeatsActor.NAME);
 
     private final ThreadFactory factory;
     private final List<Loop> loops = new ArrayList<>();

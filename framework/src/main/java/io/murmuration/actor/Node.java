@@ -22,7 +22,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a node's actors and hands out what callers hold. Thread-safe; made once per ActorSystem. */
@@ -45,7 +45,8 @@ public final class Node {
      */
     public Node(ActorSystem<?> system) {
         this.system = system;
-        this.actor = system.systemActorOf(NodeActor.create(failed::add), "murmuration", Props.empty());
+        this.actor = system.systemActorOf(
+                NodeActor.create(failed::add), "murmuration", DispatcherSelector.fromConfig(NodeActor.DISPATCHER));
         this.terminated = system.getWhenTerminated().toCompletableFuture();
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseServiceStop(), "murmuration-stop-groups", () -> {
@@ -131,12 +132,14 @@ public final class Node {
      * Stops this node's replica of a group, in order.
      *
      * @param group its name
-     * @return completed when it has stopped
+     * @return completed when it has stopped, on a thread that may block
      */
     public CompletionStage<Void> stop(String group) {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         actor.tell(new NodeActor.StopGroup(group, stopped));
-        return CompletableFuture.anyOf(stopped, terminated).thenAccept(done -> {});
+        return CompletableFuture.anyOf(stopped, terminated)
+                .whenCompleteAsync((done, failure) -> {}, Callers.orInline(Callers.threads(system)))
+                .thenAccept(done -> {});
     }
 
     /**

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -31,8 +32,8 @@ import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
- * All groups of one node: {@code /system/murmuration}, with an {@link Entrance} and an actor for each group. It also
- * learns from the cluster where other nodes are; the cluster never decides anything else.
+ * All groups of one node: {@code /system/murmuration}, with an actor and paths in the {@link Entrance} for each running
+ * group. It also learns from the cluster where other nodes are; the cluster never decides anything else.
  */
 final class NodeActor {
     /** What is said to a NodeActor. */
@@ -85,10 +86,13 @@ final class NodeActor {
 
     private record Doubted(String node) implements Message {}
 
+    /** No application code runs on it, so starting and stopping groups never waits for any. */
+    static final String DISPATCHER = "murmuration.node-dispatcher";
+
     /** By then the cluster has noticed that a node which was started elsewhere has died where it was. */
     private static final Duration DOUBT = Duration.ofSeconds(30);
 
-    /** What the name of a GroupActor ends with: the group's own name is that of its Entrance. */
+    /** What the name of a GroupActor ends with: the group's own name is its path in the Entrance. */
     private static final String BEHIND = "~";
 
     private final ActorContext<Message> context;
@@ -102,8 +106,7 @@ final class NodeActor {
     private final ActorRef<Object> heartbeats;
     private final ActorRef<LivenessActor.Message> liveness;
     private final Map<String, ActorRef<GroupMessage>> groups = new LinkedHashMap<>();
-    /** Also of groups that have been stopped since. */
-    private final Map<String, Doors> doors = new HashMap<>();
+    private final Entrance entrance;
     /** Who waits for a group to start, or waited. */
     private final Map<String, CompletableFuture<?>> started = new HashMap<>();
     /** Why groups cannot be stopped, as a sentence. */
@@ -114,6 +117,7 @@ final class NodeActor {
     private NodeActor(ActorContext<Message> context, Consumer<String> failed) {
         this.context = context;
         this.failed = failed;
+        this.entrance = new Entrance(context);
         this.addresses = new Addresses(context.getSystem(), links);
         String node = context.getSystem().settings().config().getString("murmuration.node");
         Duration timeout = context.getSystem().settings().config().getDuration("murmuration.election-timeout");
@@ -124,8 +128,10 @@ final class NodeActor {
         context.spawn(LinkActor.create(links, node, addresses::links, addresses::told), LinkActor.NAME, loops);
         this.liveness = context.spawn(
                 LivenessActor.create(listensOnTcp() ? addresses::whereIs : nobody -> Optional.empty(), timeout),
-                LivenessActor.NAME);
+                LivenessActor.NAME,
+                DispatcherSelector.sameAsParent());
         requireWholePaths();
+        warnOfSharedThreads();
         String provider = context.getSystem().settings().config().getString("pekko.actor.provider");
         if (provider.equals("cluster") || provider.contains("ClusterActorRefProvider")) {
             ActorRef<MemberEvent> events = context.messageAdapter(MemberEvent.class, Seen::new);
@@ -163,6 +169,28 @@ final class NodeActor {
                             key,
                             config.getString(key));
         }
+    }
+
+    /** Pekko's defaults keep these apart; an application's own configuration may not. */
+    private void warnOfSharedThreads() {
+        Config config = context.getSystem().settings().config();
+        String shared = "pekko.actor.default-dispatcher";
+        if (config.getString(shared + ".executor").equals(ElasticPool.Configurator.class.getName())) {
+            return;
+        }
+        Stream.of(
+                        "pekko.actor.internal-dispatcher",
+                        "pekko.cluster.use-dispatcher",
+                        "pekko.remote.artery.advanced.use-dispatcher",
+                        "pekko.remote.artery.advanced.use-control-stream-dispatcher",
+                        "murmuration.dispatcher")
+                .filter(key -> config.hasPath(key) && shared.equals(config.getAnyRef(key)))
+                .forEach(key -> context.getLog()
+                        .warn(
+                                "{} is {}, so actors and streams of the application that block can stall"
+                                        + " replication. Remove the setting.",
+                                key,
+                                shared));
     }
 
     /** Whether nodes are reached by TCP; over UDP nobody can tell that a process is gone. */
@@ -253,12 +281,12 @@ final class NodeActor {
 
     private void spawn(StartGroup start) {
         DispatcherSelector dispatcher = DispatcherSelector.fromConfig(start.dispatcher());
-        Doors reached = doors.computeIfAbsent(
-                start.group(), name -> new Doors(name, context.spawn(Entrance.create(), name, dispatcher), links));
+        Doors reached = new Doors(start.group(), entrance, links);
         ActorRef<GroupMessage> group = context.spawn(
                 start.behavior().apply(addresses.of(start.group(), heartbeats, liveness, context.getSelf()), reached),
                 start.group() + BEHIND,
                 dispatcher);
+        entrance.add(start.group());
         context.watch(group);
         groups.put(start.group(), group);
         started.put(start.group(), start.gateway());
@@ -359,7 +387,8 @@ final class NodeActor {
         Objects.requireNonNull(started.remove(group))
                 .completeExceptionally(new IllegalStateException(
                         "Group " + group + " ended on this node before it had started; the log says why."));
-        Objects.requireNonNull(doors.get(group)).shut();
+        new Doors(group, entrance, links).shut();
+        entrance.remove(group);
         return group;
     }
 }

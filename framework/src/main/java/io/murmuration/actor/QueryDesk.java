@@ -15,15 +15,20 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Answers the typed queries of nodes without a replica: part of a Gateway. It decodes them on the Gateway's thread, has
- * them read as any linearizable read of this node, and encodes and sends the replies as a caller of its own would
- * ({@link Callers}), so that nothing waits for a large one. What it holds is bounded by the reads that may wait.
+ * Answers the typed queries of nodes without a replica: part of a Gateway. Serializers are application code, so it
+ * decodes queries and encodes replies where callers' code runs ({@link Callers}); in between, each is a linearizable
+ * read of this node. It holds at most {@link #OPEN_MAX} queries.
  */
 final class QueryDesk {
+    /** Twice the number of reads that may wait, so that this bound is reached only if decoding stalls. */
+    static final int OPEN_MAX = 20_000;
+
     /** No asker waits longer: times of the monotonic clock are compared by difference. */
     private static final long PATIENCE_MAX_MILLIS = TimeUnit.DAYS.toMillis(365);
 
@@ -68,35 +73,49 @@ final class QueryDesk {
      * @param group the group's id
      * @param asker the node that asks
      * @param query what it asks
-     * @param reader has a read carried out by this node's Machine
+     * @param decoder runs application code away from the Gateway
+     * @param reader on any thread, has a read carried out by this node's Machine; also given where to report a delay
      */
-    void serve(UUID group, String asker, ClientRpc.Query query, Consumer<GatewayMessage.Read> reader) {
+    void serve(
+            UUID group,
+            String asker,
+            ClientRpc.Query query,
+            Executor decoder,
+            BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
         Copy copy = new Copy(query.life(), query.id());
         Caller caller = new Caller(group, asker, query);
-        if (!open.add(copy)) {
-            return;
+        long now = System.nanoTime();
+        if (open.size() >= OPEN_MAX) {
+            refuse(caller, Refusal.OVERLOADED, "Too many queries wait to be decoded. Retry later.");
+        } else if (open.add(copy)) {
+            decoder.execute(() -> read(copy, caller, now, reader));
         }
+    }
+
+    private void read(Copy copy, Caller caller, long now, BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
+        ClientRpc.Query query = caller.query();
         Query<?> decoded;
         try {
             decoded = decode(query.query());
-        } catch (CodecException unknown) {
+        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError unknown) {
             open.remove(copy);
             send(caller, 0, new Reply.Declined(node + " cannot answer the query: " + Answering.words(unknown)));
             return;
         }
         Promise outcome = new Promise();
-        outcome.<Indexed<?>>stage().whenComplete((read, failure) -> {
+        outcome.<Indexed<?>>stage().whenComplete((result, failure) -> {
             open.remove(copy);
-            answer(caller, read, failure);
+            answer(caller, result, failure);
         });
-        long now = System.nanoTime();
         long patience = Math.min(Math.max(1, query.patienceMillis()), PATIENCE_MAX_MILLIS);
-        reader.accept(new GatewayMessage.Read(
+        GatewayMessage.Read read = new GatewayMessage.Read(
                 (state, index) -> new Indexed<>(index, captured(answering.answer(state, index, decoded))),
                 false,
                 now,
                 now + TimeUnit.MILLISECONDS.toNanos(patience),
-                outcome));
+                outcome);
+        // The read goes on after such a refusal, and the caller takes the first answer from any node.
+        reader.accept(read, why -> refuse(caller, Refusal.CLOSED, why));
     }
 
     private Query<?> decode(Encoded bytes) {
@@ -119,16 +138,17 @@ final class QueryDesk {
             send(caller, 0, new Reply.Declined(String.valueOf(failed.getMessage())));
         } else if (cause instanceof NotAppliedException) {
             boolean overloaded = cause instanceof NotAppliedException.Overloaded;
-            send(
-                    caller,
-                    new ClientRpc.QueryRefused(
-                            caller.query().life(),
-                            caller.query().id(),
-                            overloaded ? Refusal.OVERLOADED : Refusal.CLOSED,
-                            node + " says: " + cause.getMessage()));
+            refuse(caller, overloaded ? Refusal.OVERLOADED : Refusal.CLOSED, String.valueOf(cause.getMessage()));
         } else {
             send(caller, 0, new Reply.Declined(node + " failed to read: " + Answering.words(cause)));
         }
+    }
+
+    private void refuse(Caller caller, Refusal refusal, String why) {
+        send(
+                caller,
+                new ClientRpc.QueryRefused(
+                        caller.query().life(), caller.query().id(), refusal, node + " says: " + why));
     }
 
     /** A mutable reply is encoded at once, before the next fold can modify it. */

@@ -246,7 +246,8 @@ final class GatewayFixture {
                         store,
                         snapshots.getRef(),
                         gateway,
-                        kit.createTestProbe(GroupMessage.class).ref())));
+                        kit.createTestProbe(GroupMessage.class).ref()),
+                new MachineActivity(System::nanoTime)));
         gateway.tell(new GatewayMessage.LeaderIs(1, "n2"));
         return this;
     }

@@ -61,6 +61,16 @@ class GatewayTest {
 
     @Test
     void completesAnAskWithTheDecodedReplyWhereItWasRead() {
+        // The loops of the shared system take no callbacks for a while after another test has blocked one.
+        ActorTestKit own = ActorTestKit.create();
+        try {
+            completesOnTheLoop(new GatewayFixture(own, new GatewayFixture.TextCodec()));
+        } finally {
+            own.shutdownTestKit();
+        }
+    }
+
+    private static void completesOnTheLoop(GatewayFixture fixture) {
         fixture.up();
         CompletionStage<String> thread = fixture.replica
                 .ask(new Add(5))

@@ -73,6 +73,31 @@ class GuestsTest {
     }
 
     @Test
+    void ofOtherGroupsLeaveTheLoopTooWhenOneDoesNotEnd() throws Exception {
+        Guests others = new Guests(task -> new Thread(task).start(), 2, now::get);
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        CompletableFuture<Void> began = new CompletableFuture<>();
+        CompletableFuture<Boolean> queuedOnLoop = new CompletableFuture<>();
+        loops.execute(() -> {
+            guests.execute(() -> {
+                began.complete(null);
+                end.join();
+            });
+            others.execute(() -> queuedOnLoop.complete(Loop.current() != null));
+        });
+        began.get(10, SECONDS);
+
+        for (int i = 0; i < 11; i++) {
+            loops.look();
+        }
+
+        assertThat(queuedOnLoop.get(10, SECONDS)).isFalse();
+        assertThat(isOnTheLoop(others, () -> now.addAndGet(Guests.APART_NANOS))).isFalse();
+        assertThat(isOnTheLoop(others, () -> {})).isTrue();
+        end.complete(null);
+    }
+
+    @Test
     void leaveALoopThatHasMoreToDoWhereThereAreCoresForBoth() throws Exception {
         Guests ofMany = new Guests(task -> new Thread(task).start(), 4, now::get);
         CompletableFuture<Boolean> free = new CompletableFuture<>();

@@ -255,6 +255,23 @@ final class HeartbeatsActorTest {
     }
 
     @Test
+    void remembersNothingOfGroupsThatDoNotRunHere() {
+        TestInbox<ElectionMessage> first = TestInbox.create();
+        TestInbox<ElectionMessage> second = TestInbox.create();
+        actor.run(from(N2, new Left("g1")));
+        actor.run(new HeartbeatsActor.Register("g1", first.getRef()));
+        actor.run(new HeartbeatsActor.Rely("g1", List.of("n2")));
+        assertThat(first.hasMessages()).isFalse();
+
+        actor.run(from(N2, new Left("g1")));
+        actor.run(new HeartbeatsActor.Register("g1", second.getRef()));
+        actor.run(new HeartbeatsActor.Rely("g1", List.of("n2")));
+
+        assertThat(first.receiveMessage()).isInstanceOf(ElectionMessage.Silent.class);
+        assertThat(second.hasMessages()).isFalse();
+    }
+
+    @Test
     void handsEachGroupItsOwnAndDropsWhatNobodyWaitsFor() {
         // given
         ActorTestKit kit = kit();

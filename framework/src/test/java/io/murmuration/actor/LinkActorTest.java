@@ -271,8 +271,9 @@ class LinkActorTest {
             routes = addresses.of("bank", nobody, system.ignoreRef(), system.ignoreRef());
             ActorRef<Void> unused = system.systemActorOf(
                     Behaviors.setup(context -> {
-                        ActorRef<Object> entrance = context.spawn(Entrance.create(), "bank");
-                        entrance.tell(new Entrance.Turn(Entrance.LOG, context.spawn(ear(ARTERY), ARTERY)));
+                        Entrance entrance = new Entrance(context);
+                        entrance.add("bank");
+                        entrance.leadsTo("bank/" + Entrance.LOG, context.spawn(ear(ARTERY), ARTERY));
                         links.leadsTo("bank/" + Entrance.LOG, context.spawn(ear(BESIDE), BESIDE));
                         Behavior<Object> actor = LinkActor.create(links, name, addresses::links, addresses::told);
                         context.spawn(

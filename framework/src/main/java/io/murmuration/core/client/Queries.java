@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -184,6 +185,10 @@ final class Queries {
             return;
         }
         Asked asked = open.get(refused.id());
+        if (asked != null && asked.refused == null && asked.asked.contains(from)) {
+            asked.refused =
+                    refused; // Even after the query has moved on, this may be the only reason that a node gives.
+        }
         if (asked == null || !asked.waiting || !from.equals(asked.node)) {
             return;
         }
@@ -224,8 +229,16 @@ final class Queries {
                     request.number(), Failure.NO_LEADER, Sentences.notJoined(group, request, now, notJoined));
         }
         ClientRpc.QueryRefused last = asked.refused;
-        String why = last == null ? null : last.why();
-        String sentence = Sentences.noAnswer(group, request, asked.asked, why, now);
+        String sentence = last == null
+                ? Sentences.noAnswer(group, request, asked.asked, null, now)
+                : String.format(
+                        Locale.ROOT,
+                        "No member of group %s answered the query within %,d ms, and nothing took effect (asked:"
+                                + " %s; last refusal: %s)",
+                        group,
+                        (now - request.askedAt()) / 1_000_000,
+                        String.join(", ", asked.asked),
+                        last.why());
         if (last != null && last.refusal() == Refusal.OVERLOADED) {
             return new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, settings.retryAfter(0));
         }

@@ -267,6 +267,20 @@ class QueriesTest {
     }
 
     @Test
+    void keepsTheReasonOfANodeThatItNoLongerWaitsFor() {
+        joined();
+        ask(T.multipliedBy(3));
+        Effect.SendQuery first = one();
+        pass(T.multipliedBy(2));
+        refuse(first, Refusal.CLOSED);
+        effects.clear();
+
+        pass(T);
+
+        assertThat(failure().sentence()).contains("It is down.").doesNotContain("majority");
+    }
+
+    @Test
     void failsByTheDeadlineAndSaysWhoWasAskedAndWhy() {
         joined();
         ask(Duration.ofSeconds(2));

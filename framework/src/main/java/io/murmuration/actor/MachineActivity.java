@@ -1,0 +1,141 @@
+package io.murmuration.actor;
+
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.model.Entry;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.BehaviorInterceptor;
+import org.apache.pekko.actor.typed.TypedActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/**
+ * What a replica's Machine has spent its time on, so that the Gateway can say why a read missed its deadline. A Machine
+ * that runs slow application code answers no message, so this is shared memory. Thread-safe.
+ */
+final class MachineActivity {
+    /** What the Machine is doing. */
+    enum Kind {
+        /** Waiting for a message, or for a thread to handle one. */
+        IDLE,
+        /** Waiting for a snapshot to start from. */
+        WITHOUT_STATE,
+        /** Not folding, because a mutable state is being snapshotted. */
+        PAUSED,
+        /** Running read functions and queries. */
+        READING,
+        /** Decoding and folding commands. */
+        FOLDING,
+        /** Decoding commands for watchers. */
+        WATCHING
+    }
+
+    /** The Machine's progress, and the total time of each kind of activity, at one moment. */
+    static final class Sample {
+        final long takenAt;
+        final long applied;
+
+        /** The last committed index that the Machine has been given. */
+        final long received;
+
+        private final long[] totalNanos;
+
+        private Sample(long takenAt, long applied, long received, long[] totalNanos) {
+            this.takenAt = takenAt;
+            this.applied = applied;
+            this.received = received;
+            this.totalNanos = totalNanos;
+        }
+
+        long nanosSince(Sample earlier, Kind kind) {
+            return totalNanos[kind.ordinal()] - earlier.totalNanos[kind.ordinal()];
+        }
+    }
+
+    private final LongSupplier clock;
+    private final long[] totalNanos = new long[Kind.values().length];
+    private Kind kind = Kind.IDLE;
+    private long since;
+    private long applied;
+    private long received;
+
+    MachineActivity(LongSupplier clock) {
+        this.clock = clock;
+        this.since = clock.getAsLong();
+    }
+
+    /** {@return the activity that ends as the Machine turns to this one} */
+    synchronized Kind begin(Kind next) {
+        Kind ended = kind;
+        if (next != ended) {
+            long now = clock.getAsLong();
+            totalNanos[ended.ordinal()] += now - since;
+            since = now;
+            kind = next;
+        }
+        return ended;
+    }
+
+    /** The Machine has handled a message, and waits for the next one in this state. */
+    synchronized void waits(Kind state, long appliedIndex, long receivedIndex) {
+        begin(state);
+        applied = appliedIndex;
+        received = Math.max(received, Math.max(appliedIndex, receivedIndex));
+    }
+
+    /** {@return for how long the Machine has been at this activity without a break; 0 if it is at another one} */
+    synchronized long ongoingNanos(Kind asked) {
+        return kind == asked ? clock.getAsLong() - since : 0;
+    }
+
+    synchronized Sample sample() {
+        long now = clock.getAsLong();
+        long[] totals = totalNanos.clone();
+        totals[kind.ordinal()] += now - since;
+        return new Sample(now, applied, received, totals);
+    }
+
+    /**
+     * Records what a Machine's actor does. Reads are recorded by the Gateway's reader, since they also run as part of
+     * the message that applies their index.
+     *
+     * @param actor the behavior of the actor
+     * @param core the Machine that it owns; only read on its thread
+     */
+    Behavior<MachineMessage> of(Behavior<MachineMessage> actor, Machine<?> core) {
+        return Behaviors.intercept(() -> new Recorder(core), actor);
+    }
+
+    private final class Recorder extends BehaviorInterceptor<MachineMessage, MachineMessage> {
+        private final Machine<?> core;
+
+        Recorder(Machine<?> core) {
+            super(MachineMessage.class);
+            this.core = core;
+        }
+
+        @Override
+        public Behavior<MachineMessage> aroundReceive(
+                TypedActorContext<MachineMessage> context,
+                MachineMessage message,
+                ReceiveTarget<MachineMessage> target) {
+            long last = 0;
+            if (message instanceof MachineMessage.Committed committed) {
+                List<Entry> entries = committed.entries();
+                last = entries.isEmpty() ? 0 : entries.get(entries.size() - 1).index();
+                begin(Kind.FOLDING);
+            } else if (message instanceof MachineMessage.Slice || message instanceof MachineMessage.Restore) {
+                begin(Kind.FOLDING);
+            } else if (message instanceof MachineMessage.Watch) {
+                begin(Kind.WATCHING);
+            }
+            Behavior<MachineMessage> next = target.apply(context, message);
+            Kind withState = core.isPaused() ? Kind.PAUSED : Kind.IDLE;
+            waits(
+                    core.hasState() ? withState : Kind.WITHOUT_STATE,
+                    core.applied().index(),
+                    last);
+            return next;
+        }
+    }
+}
