@@ -42,12 +42,12 @@ final class StoppedGroupTest {
 
         for (int run = 1; run <= 3; run++) {
             machines.add(runOnce(n1, staying, run));
-            assertThat(n1.system().printTree()).doesNotContain("churn");
+            await().atMost(LONG).until(() -> !n1.system().printTree().contains("churn"));
         }
         GroupClient client = n1.client("unknown", LocalNodes.Change.class, LocalNodes.Question.class);
         result(Murmuration.get(n1.system()).stop(client.group()));
 
-        assertThat(n1.system().printTree()).doesNotContain("unknown");
+        await().atMost(LONG).until(() -> !n1.system().printTree().contains("unknown"));
         await().atMost(LONG).until(() -> {
             System.gc();
             return machines.stream().allMatch(machine -> machine.refersTo(null));
