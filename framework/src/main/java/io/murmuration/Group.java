@@ -18,6 +18,10 @@ public record Group<S>(String name, StateMachine<S> machine) {
     /** Checks the name. */
     public Group {
         Objects.requireNonNull(machine);
+        requireName(name);
+    }
+
+    static void requireName(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("The group name \"" + name
                     + "\" is not usable; take 1 to 64 letters, digits, hyphens and underscores.");

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -23,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1.0
  */
 public final class Murmuration implements Extension {
+    /** Findings about the own node that show that the group does not count on its replica. */
+    private static final Set<Finding.Kind> EXPENDABLE =
+            Set.of(Finding.Kind.NOT_A_MEMBER, Finding.Kind.FORKED, Finding.Kind.OTHER_GROUP);
+
     private final Node node;
     private final Map<String, Replica<?>> replicas = new ConcurrentHashMap<>();
     private final Map<String, Access> clients = new ConcurrentHashMap<>();
@@ -56,9 +61,62 @@ public final class Murmuration implements Extension {
      *     being stopped
      */
     public <S> Replica<S> start(Group<S> group) {
-        Replica<S> replica = node.start(group);
-        replicas.put(group.name(), replica);
-        return replica;
+        return node.start(group, false, replicas);
+    }
+
+    /**
+     * As {@link #start}, but creates the group if it does not exist: also with {@code murmuration.found = never}, and
+     * under the name of a deleted group. Call it on every initial member, and only when the group is meant to be new.
+     * Called at every start, it would create a second group after a lost disk.
+     *
+     * @param group the group
+     * @param <S> the type of its state
+     * @return the replica
+     * @throws IllegalArgumentException as {@link #start} throws it
+     * @throws IllegalStateException as {@link #start} throws it
+     */
+    public <S> Replica<S> create(Group<S> group) {
+        return node.start(group, true, replicas);
+    }
+
+    /**
+     * Stops this node's replica of a group, if it runs, and erases its data. The group goes on. A later {@link #start}
+     * waits to be added as a new member, and bootstraps nothing. To end the group itself, call
+     * {@link Replica#deleteGroup}.
+     *
+     * @param group the group's name
+     * @return completed when the data is gone; fails with an {@link IllegalStateException}, and changes nothing, unless
+     *     the replica knows that it was removed from the members, or has halted
+     */
+    public CompletionStage<Void> removeReplica(String group) {
+        Group.requireName(group);
+        Replica<?> replica = replicas.get(group);
+        if (replica == null) {
+            return node.erase(group, false);
+        }
+        return replica.explain().thenCompose(explanation -> {
+            List<Finding> own = explanation.findings().stream()
+                    .filter(finding -> explanation.node().equals(finding.about()))
+                    .toList();
+            if (own.stream().anyMatch(finding -> EXPENDABLE.contains(finding.kind()))) {
+                return forceRemoveReplica(group);
+            }
+            throw Node.stillMember(group, explanation.node());
+        });
+    }
+
+    /**
+     * As {@link #removeReplica}, also for a member. To the group that is a lost disk: with a majority of them it is
+     * lost for good. Use it for a group that cannot commit its own deletion.
+     *
+     * @param group the group's name
+     * @return completed when the data is gone
+     */
+    public CompletionStage<Void> forceRemoveReplica(String group) {
+        Group.requireName(group);
+        return replicas.containsKey(group)
+                ? stop(group).thenCompose(stopped -> node.erase(group, true))
+                : node.erase(group, true);
     }
 
     /**

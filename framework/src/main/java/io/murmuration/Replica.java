@@ -163,4 +163,18 @@ public interface Replica<S> extends GroupClient {
      * @return what is wrong, within two seconds; no finding if nothing is
      */
     CompletionStage<Explanation> explain();
+
+    /**
+     * Deletes the group on all its members, with all its data. The deletion is committed through the log. Each member
+     * then stops its replica, erases it and keeps a tombstone; a member that was away does so when it returns. After
+     * that {@link Murmuration#start} returns a replica that stops at once, and only {@link Murmuration#create} uses the
+     * name again.
+     *
+     * @param timeout how long to wait for the commit
+     * @return completed when this node's data is gone. Fails as a {@linkplain #members() membership change} does, with
+     *     a {@link DeclinedException} before feature level 2 is active
+     */
+    default CompletionStage<Void> deleteGroup(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot delete its group.");
+    }
 }

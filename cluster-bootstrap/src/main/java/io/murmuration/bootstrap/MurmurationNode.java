@@ -149,6 +149,17 @@ public final class MurmurationNode implements AutoCloseable {
     }
 
     /**
+     * Starts this node's replica, and creates the group if it does not exist; see {@link Murmuration#create}.
+     *
+     * @param group the group
+     * @param <S> the type of its state
+     * @return the replica
+     */
+    public <S> Replica<S> create(Group<S> group) {
+        return Murmuration.get(system).create(group);
+    }
+
+    /**
      * The way to a group that runs on other nodes. A node that only has clients needs no folder:
      * {@code murmuration.bootstrap.storage = off}.
      *

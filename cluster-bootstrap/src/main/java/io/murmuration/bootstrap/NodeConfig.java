@@ -66,7 +66,8 @@ public final class NodeConfig {
      * Reads the configuration of this process.
      *
      * @param options {@code --node n1}, {@code --members n1,n2,n3}, {@code --addresses n1=host:port,n2=host:port},
-     *     {@code --data-dir DIR}, and {@code -Dkey=value} for any other key; what stands later wins
+     *     {@code --data-dir DIR}, {@code --bootstrap} (for {@code murmuration.found = once}), and {@code -Dkey=value}
+     *     for any other key; what stands later wins
      * @return the complete configuration
      * @throws NodeStartException if an option is unknown, or a value is missing or does not fit, with what to do
      */
@@ -252,12 +253,14 @@ public final class NodeConfig {
             String option = options[i];
             String key = KEYS.get(option);
             int equals = option.indexOf('=');
-            if (option.startsWith("-D") && equals > 2) {
+            if (option.equals("--bootstrap")) {
+                config = single("murmuration.found", "once", option).withFallback(config);
+            } else if (option.startsWith("-D") && equals > 2) {
                 config = value(option.substring(2, equals), option.substring(equals + 1), option.substring(0, equals))
                         .withFallback(config);
             } else if (key == null) {
                 throw new IllegalArgumentException("The option \"" + option + "\" is unknown; there are "
-                        + String.join(", ", KEYS.keySet()) + " and -Dkey=value.");
+                        + String.join(", ", KEYS.keySet()) + ", --bootstrap and -Dkey=value.");
             } else if (i + 1 == options.length) {
                 throw new IllegalArgumentException("The option " + option + " needs a value.");
             } else {

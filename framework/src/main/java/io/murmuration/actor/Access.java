@@ -12,11 +12,16 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param stopped completed with the reason, a sentence, when it has stopped and all that it had read has been failed:
  *     nobody reads what is still in its mailbox then. On its thread
  * @param featureLevel the level that this node knows to be active in the group
+ * @param deletion tells of the group's deletion
  */
-record Access(ActorRef<GatewayMessage> gateway, CompletionStage<String> stopped, IntSupplier featureLevel) {
+record Access(
+        ActorRef<GatewayMessage> gateway,
+        CompletionStage<String> stopped,
+        IntSupplier featureLevel,
+        Deletion deletion) {
 
     /** For a node without a replica, which is not told the level. */
     Access(ActorRef<GatewayMessage> gateway, CompletionStage<String> stopped) {
-        this(gateway, stopped, () -> FeatureLevel.BASE);
+        this(gateway, stopped, () -> FeatureLevel.BASE, new Deletion());
     }
 }

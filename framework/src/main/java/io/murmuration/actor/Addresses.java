@@ -40,6 +40,7 @@ final class Addresses {
     private final ActorRefResolver resolver;
     private final Map<String, String> configured;
     private final Ways together = new Ways(HeartbeatsActor.NAME);
+    private final Ways tombstones = new Ways(TombstoneActor.NAME);
     private final ConcurrentMap<String, Place> seen = new ConcurrentHashMap<>();
     /** What nodes say of themselves, who spoke last behind; at most {@link #TOLD_MAX}. */
     private final Map<String, String> told = Collections.synchronizedMap(new LinkedHashMap<>());
@@ -214,6 +215,11 @@ final class Addresses {
         @Override
         public Way snapshots(String node) {
             return actor(node, "/snapshots");
+        }
+
+        @Override
+        public Way tombstones(String node) {
+            return tombstones.to(node);
         }
 
         @Override

@@ -7,14 +7,26 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param committed completed before requests fail because of the deletion
  * @param erased completed when this node's data is gone, or with the reason why some remains
+ * @param ended completed likewise, once the group has stopped on this node and its name is free
  */
-record Deletion(CompletableFuture<Void> committed, CompletableFuture<Void> erased) {
+record Deletion(CompletableFuture<Void> committed, CompletableFuture<Void> erased, CompletableFuture<Void> ended) {
 
     Deletion() {
-        this(new CompletableFuture<>(), new CompletableFuture<>());
+        this(new CompletableFuture<>(), new CompletableFuture<>(), new CompletableFuture<>());
     }
 
     static String sentence(String group) {
         return "The group " + group + " was deleted. To use its name again, call Murmuration.create on its nodes.";
+    }
+
+    /** The group has stopped on this node. */
+    void end() {
+        var unused = erased.whenComplete((done, failure) -> {
+            if (failure == null) {
+                ended.complete(null);
+            } else {
+                ended.completeExceptionally(failure);
+            }
+        });
     }
 }

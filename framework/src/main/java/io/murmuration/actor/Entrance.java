@@ -77,4 +77,9 @@ final class Entrance {
             receivers.put(path, actor);
         }
     }
+
+    /** Whether a path has a receiver. Thread-safe. */
+    boolean isOpen(String path) {
+        return receivers.containsKey(path);
+    }
 }

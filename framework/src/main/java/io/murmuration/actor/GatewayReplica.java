@@ -48,6 +48,7 @@ final class GatewayReplica<S> implements Replica<S> {
     private final ActorRef<GatewayMessage> gateway;
     private final Answering answering;
     private final Asker asker;
+    private final Access access;
     private final GroupSettings settings;
     private final Watching<S> watching;
     private final Executor elsewhere;
@@ -63,6 +64,7 @@ final class GatewayReplica<S> implements Replica<S> {
             Executor elsewhere) {
         this.group = group;
         this.gateway = access.gateway();
+        this.access = access;
         this.answering = new Answering(group, machine);
         this.asker = new Asker(group, access, machine.commands(), codec, settings, elsewhere);
         this.settings = settings;
@@ -208,6 +210,12 @@ final class GatewayReplica<S> implements Replica<S> {
     public CompletionStage<MembersView> transferLeadership(String node, Duration timeout) {
         Asker.require(node != null && !node.isBlank(), "Leadership is handed over to a node by its name.");
         return order(new Order.HandOver(node), timeout);
+    }
+
+    @Override
+    public CompletionStage<Void> deleteGroup(Duration timeout) {
+        Asker.require(timeout != null && !timeout.isNegative() && !timeout.isZero(), "The timeout must be positive.");
+        return DeletionRequest.submit(access, settings, this::order, Callers.orInline(elsewhere), timeout);
     }
 
     private CompletionStage<MembersView> order(Order order, Duration timeout) {

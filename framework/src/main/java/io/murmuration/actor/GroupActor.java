@@ -107,7 +107,7 @@ final class GroupActor<S> {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             GroupActor<S> actor =
                     new GroupActor<>(context, timers, group, settings, codec, routes, doors, mode, deletion);
-            started.complete(new Access(actor.gateway, actor.gatewayStopped, actor.featureLevel::get));
+            started.complete(new Access(actor.gateway, actor.gatewayStopped, actor.featureLevel::get, deletion));
             return actor.begin();
         }));
     }
@@ -136,6 +136,7 @@ final class GroupActor<S> {
         private Members members = Members.NONE;
         private boolean resuming;
         private boolean erases;
+        private StoreRecord.@Nullable Erased tombstone;
         private final Outlook outlook = new Outlook(gateway, notices, routes);
 
         Life() {
@@ -157,6 +158,7 @@ final class GroupActor<S> {
 
         private Behavior<GroupMessage> loaded(StoreMessage.Loaded loaded) {
             recovered = loaded.recovered();
+            tombstone = recovered.metadata().erased();
             if (mode.findsDeleted(recovered)) {
                 return deleted();
             }
@@ -215,6 +217,12 @@ final class GroupActor<S> {
 
         private Behavior<GroupMessage> on(Founding core, Wire wire) {
             if (!(wire.body() instanceof FoundingRpc rpc)) {
+                return Behaviors.same();
+            }
+            Wire gone =
+                    rpc instanceof FoundingRpc.Deleted ? null : TombstoneActor.answer(tombstone, wire, settings.node());
+            if (gone != null) {
+                routes.group(wire.from().node()).tell(gone);
                 return Behaviors.same();
             }
             boolean foreign = runs && wire.group() != null && !wire.group().equals(recovered.group());

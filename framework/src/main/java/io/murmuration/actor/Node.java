@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -33,6 +34,10 @@ public final class Node {
     private static final String MEMBERS = "murmuration.members";
 
     private final Set<String> failed = ConcurrentHashMap.newKeySet();
+
+    /** Only with {@code murmuration.found = once}: the groups that this process has started. */
+    private final Set<String> startedOnce = ConcurrentHashMap.newKeySet();
+
     private final ActorSystem<?> system;
     private final ActorRef<NodeActor.Message> actor;
     /** Nobody is left who could answer. */
@@ -60,26 +65,81 @@ public final class Node {
      * Starts this node's replica of a group.
      *
      * @param group the group
+     * @param create whether to create the group if it does not exist, whatever the settings say and although it was
+     *     deleted
+     * @param running is given the replica, and loses it again when its group is deleted
      * @param <S> the type of the state
      * @return what callers hold
      * @throws IllegalArgumentException if the settings are wrong or the machine's types cannot be encoded
      * @throws IllegalStateException if the group was already started on this node, or the node is being stopped
      */
-    public <S> Replica<S> start(Group<S> group) {
+    public <S> Replica<S> start(Group<S> group, boolean create, Map<String, Replica<?>> running) {
         GroupSettings settings = GroupSettings.from(system.settings().config());
         // Whoever starts a group is told what is wrong with their settings.
         SharedMemory.of(system);
         BusyGroups.of(system);
         Codec codec = UserCodec.forGroup(system, group);
+        StartMode mode = new StartMode(create, settings.foundsOnce() && startedOnce.add(group.name()));
+        Deletion deletion = new Deletion();
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        // On the GroupActor's thread, so that the stop cannot meet a later start of the same name.
+        var unused = deletion.erased()
+                .whenComplete((done, failure) -> actor.tell(new NodeActor.StopGroup(group.name(), stopped)));
         CompletableFuture<Access> gateway = new CompletableFuture<>();
+        actor.tell(new NodeActor.ServeTombstones(settings));
         actor.tell(new NodeActor.StartGroup(
                 group.name(),
                 settings.dispatcher(),
-                (routes, doors) -> GroupActor.create(
-                        group, settings, codec, routes, doors, StartMode.PLAIN, new Deletion(), gateway),
+                (routes, doors) -> GroupActor.create(group, settings, codec, routes, doors, mode, deletion, gateway),
                 gateway));
-        return new GatewayReplica<>(
+        Replica<S> replica = new GatewayReplica<>(
                 group.name(), await(gateway), group.machine(), codec, settings, Callers.threads(system));
+        running.put(group.name(), replica);
+        unused = stopped.whenComplete((done, failure) -> {
+            running.remove(group.name(), replica);
+            deletion.end();
+        });
+        return replica;
+    }
+
+    /**
+     * Erases the replica of a group that is not running on this node.
+     *
+     * @param group its name
+     * @param force whether to erase it although its journal lists this node as a member
+     * @return completed when its data is gone, on a thread that may block
+     */
+    public CompletionStage<Void> erase(String group, boolean force) {
+        GroupSettings settings = GroupSettings.from(system.settings().config());
+        ReplicaEraser.Reason reason = force ? ReplicaEraser.Reason.FORCED : ReplicaEraser.Reason.REMOVED;
+        CompletableFuture<Void> erased = new CompletableFuture<>();
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        CompletableFuture<Access> refused = new CompletableFuture<>();
+        var unused = erased.whenComplete((done, failure) -> actor.tell(new NodeActor.StopGroup(group, stopped)));
+        actor.tell(new NodeActor.StartGroup(
+                group,
+                settings.dispatcher(),
+                (routes, doors) -> ReplicaRemoval.create(group, settings, reason, erased),
+                refused));
+        // The start also fails when the stand-in ends, since it never has a Gateway.
+        return CompletableFuture.anyOf(stopped, refused, terminated)
+                .handleAsync((done, failure) -> failure, Callers.orInline(Callers.threads(system)))
+                .thenCompose(failure -> erased.isDone()
+                        ? erased
+                        : CompletableFuture.failedFuture(
+                                failure != null ? failure : new IllegalStateException("This node has been stopped.")));
+    }
+
+    /**
+     * The refusal to remove a replica.
+     *
+     * @param group the group's name
+     * @param node this node's name
+     * @return the exception
+     */
+    public static IllegalStateException stillMember(String group, String node) {
+        return new IllegalStateException("As far as " + node + " knows, it is a member of group " + group
+                + ", which counts on its data. Call members().remove(\"" + node + "\") first, or delete the group.");
     }
 
     /**

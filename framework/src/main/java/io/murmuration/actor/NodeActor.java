@@ -1,6 +1,7 @@
 package io.murmuration.actor;
 
 import com.typesafe.config.Config;
+import io.murmuration.GroupSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,6 +80,13 @@ final class NodeActor {
      * @param why what hangs, and what to do, as a sentence
      */
     record Stuck(String group, String why) implements Message {}
+
+    /**
+     * This node has replicas, and so a journal that may hold tombstones.
+     *
+     * @param settings name the node and its plugins
+     */
+    record ServeTombstones(GroupSettings settings) implements Message {}
 
     private record Seen(MemberEvent event) implements Message {}
 
@@ -205,6 +213,7 @@ final class NodeActor {
                 .onMessage(StartGroup.class, this::start)
                 .onMessage(StopGroup.class, this::stop)
                 .onMessage(StopAll.class, this::stopAll)
+                .onMessage(ServeTombstones.class, this::serveTombstones)
                 .onMessage(Stuck.class, this::stuck)
                 .onMessage(Seen.class, seen -> {
                     sightings.seen(seen.event().member());
@@ -258,6 +267,22 @@ final class NodeActor {
                     .info("[{}] node takes the cluster member of its former place out at={}", node, left.address());
             cluster.manager().tell(new Down(left.address()));
         }
+    }
+
+    private Behavior<Message> serveTombstones(ServeTombstones serve) {
+        if (context.getChild(TombstoneActor.NAME).isEmpty()) {
+            ActorRef<Message> self = context.getSelf();
+            context.spawn(
+                    TombstoneActor.create(
+                            serve.settings(),
+                            entrance::isOpen,
+                            (group, node) -> addresses
+                                    .of(group, heartbeats, liveness, self)
+                                    .group(node)),
+                    TombstoneActor.NAME,
+                    DispatcherSelector.sameAsParent());
+        }
+        return Behaviors.same();
     }
 
     private Behavior<Message> start(StartGroup start) {

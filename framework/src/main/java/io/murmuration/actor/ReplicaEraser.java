@@ -63,11 +63,6 @@ final class ReplicaEraser {
         return child;
     }
 
-    static IllegalStateException stillMember(String group, String node) {
-        return new IllegalStateException(node + " is a member of group " + group + ", which counts on its data. Call"
-                + " members().remove(\"" + node + "\") first, or delete the group.");
-    }
-
     /** Inner, since its superclass asks for the ids of the plugins while it is being constructed. */
     private final class Writer extends AbstractPersistentActor {
         private final Replay replay = new Replay();
@@ -168,7 +163,7 @@ final class ReplicaEraser {
                 Recovered journal = replay.result();
                 boolean member =
                         journal.metadata().halt() == null && journal.members().contains(new Peer(settings.node(), own));
-                return corrupt != null ? corrupt : member ? stillMember(group, settings.node()) : null;
+                return corrupt != null ? corrupt : member ? Node.stillMember(group, settings.node()) : null;
             } catch (InvariantViolation e) {
                 return e;
             }

@@ -10,11 +10,9 @@ import org.jspecify.annotations.Nullable;
  * How a replica is started.
  *
  * @param create whether the application has asked to create the group, also under the name of a deleted one
- * @param first whether this process has not started the group before
+ * @param first whether this process was started to bootstrap, and has not started the group before
  */
 record StartMode(boolean create, boolean first) {
-
-    static final StartMode PLAIN = new StartMode(false, true);
 
     /** The mode once the replica has joined a live group. */
     StartMode joined() {
@@ -36,7 +34,7 @@ record StartMode(boolean create, boolean first) {
     /** Why the replica must not run, or null. A bootstrap option that is tolerated would stay in place for good. */
     @Nullable
     String refusal(GroupSettings settings, Recovered journal) {
-        return first && settings.foundsOnce() && journal.group() != null && isFirstFounder(settings)
+        return first && journal.group() != null && isFirstFounder(settings)
                 ? "This node was started with --bootstrap (murmuration.found = once), but its group exists already."
                         + " Restart it without that option, which would create a second group after a lost disk."
                 : null;

@@ -13,6 +13,7 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
@@ -205,7 +206,15 @@ class LogActorTest {
         log.tell(new StoreMessage.Written(Owner.LOG, write.sequence()));
 
         assertThat(otherLog.receiveMessage())
-                .isEqualTo(from(SELF, new LogRpc.TypesKnown(3, 0, Set.of("feature-level=1"))));
+                .isEqualTo(from(
+                        SELF,
+                        new LogRpc.TypesKnown(
+                                3,
+                                0,
+                                Set.of(
+                                        "feature-level=" + FeatureLevel.LATEST,
+                                        "setting:murmuration.election-timeout=200 ms",
+                                        "setting:murmuration.lease-reads=off"))));
         assertThat(otherLog.receiveMessage()).isEqualTo(from(SELF, new LogRpc.Matched(3, 8, 1)));
         log.tell(new LogMessage.Pulse());
         election.expectMessage(new ElectionMessage.LogPulse(new EntryId(1, 3), 0, 1, write.sequence()));

@@ -57,6 +57,18 @@ final class LeaseTest {
     }
 
     @Test
+    void noLeaseIsUsedWhileTheMembersSettingsDiffer() {
+        answers(N2, 1);
+
+        rig.election.suspendLease(1, true);
+        boolean atOnce = ready(read());
+        answers(N2, 2);
+
+        assertThat(atOnce).isFalse();
+        assertThat(ready(read())).isFalse();
+    }
+
+    @Test
     void withoutLeasesEachReadWaitsForARound() {
         Rig plain = Rig.leading(THREE);
         plain.receives(N2, new HeartbeatReply(1, 1, EntryId.NONE, 0, true, 0));

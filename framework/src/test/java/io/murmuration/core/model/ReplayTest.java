@@ -313,4 +313,32 @@ class ReplayTest {
         }
         return journal;
     }
+
+    @Test
+    void aCommittedEntryIsNeverReplacedOrMissing() {
+        StoreRecord.CommitNoted commit = new StoreRecord.CommitNoted(2);
+
+        assertThat(replayed(ballot(2), appended(1, 3, 1), commit, appended(3, 3, 2))
+                        .commit())
+                .isEqualTo(2);
+        assertThatThrownBy(() -> replayed(ballot(2), appended(1, 3, 1), commit, appended(2, 2, 2)))
+                .hasMessageContaining("committed up to 2");
+        assertThatThrownBy(() -> replayed(ballot(1), appended(1, 1, 1), commit)).hasMessageContaining("missing");
+    }
+
+    @Test
+    void aTombstoneVoidsAllBeforeIt() {
+        StoreRecord.Erased tombstone = new StoreRecord.Erased(GROUP, SELF, true);
+
+        Recovered recovered = replayed(
+                new StoreRecord.Prepared(SELF),
+                new StoreRecord.Founded(GROUP, FOUNDERS),
+                ballot(1),
+                appended(1, 3, 1),
+                new StoreRecord.CommitNoted(3),
+                tombstone);
+
+        assertThat(recovered).isEqualTo(replayed(tombstone));
+        assertThat(recovered.metadata().erased()).isEqualTo(tombstone);
+    }
 }

@@ -42,6 +42,8 @@ final class Mutants {
         all.addAll(DepartureMutants.gone());
         all.addAll(UpgradeMutants.activation());
         all.addAll(UpgradeMutants.pausing());
+        all.addAll(IncidentMutants.forks());
+        all.addAll(IncidentMutants.groups());
         return all;
     }
 }

@@ -1,0 +1,193 @@
+package io.murmuration.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.Finding;
+import io.murmuration.Group;
+import io.murmuration.Murmuration;
+import io.murmuration.Replica;
+import io.murmuration.Status;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.jvm.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+
+/** The nodes n1 to n3 in the test's own JVM, with a counter group, and what an operator does to their directories. */
+final class Installation implements AutoCloseable {
+
+    static final Duration LONG = Duration.ofSeconds(60);
+    static final List<String> ALL = List.of("n1", "n2", "n3");
+    static final String GROUP = "sum";
+
+    record Add(long amount) implements Command<Long> {}
+
+    private final Path root;
+    private final List<Integer> ports = FreePorts.take(ALL.size());
+    private final Map<String, ActorSystem<Void>> systems = new HashMap<>();
+    private final Map<String, Replica<Long>> replicas = new HashMap<>();
+
+    Installation(Path root) {
+        this.root = root;
+    }
+
+    static Group<Long> counter() {
+        return Group.of(
+                GROUP,
+                StateMachine.startingFrom(0L)
+                        .fold(Add.class, (sum, add) -> sum + add.amount())
+                        .covering(Add.class));
+    }
+
+    /** Starts a node without a group. Without seed nodes it joins no Pekko cluster, and so stops at once. */
+    Murmuration boot(String node, String... options) {
+        List<String> all = new ArrayList<>(List.of(
+                "--node",
+                node,
+                "--members",
+                "n1,n2,n3",
+                "--addresses",
+                "n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d".formatted(ports.toArray()),
+                "--data-dir",
+                directory(node).toString(),
+                "-Dmurmuration.election-timeout=300ms",
+                "-Dpekko.cluster.seed-nodes=[]",
+                "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms",
+                "-Dmurmuration.bootstrap.management=off"));
+        all.addAll(List.of(options));
+        systems.put(
+                node,
+                ActorSystem.create(
+                        Behaviors.empty(), MurmurationNode.SYSTEM, NodeConfig.load(all.toArray(String[]::new))));
+        return on(node);
+    }
+
+    Replica<Long> start(String node, String... options) {
+        boot(node, options);
+        return startGroup(node);
+    }
+
+    Replica<Long> startGroup(String node) {
+        return started(node, on(node).start(counter()));
+    }
+
+    Replica<Long> createGroup(String node) {
+        return started(node, on(node).create(counter()));
+    }
+
+    private Replica<Long> started(String node, Replica<Long> replica) {
+        replicas.put(node, replica);
+        return replica;
+    }
+
+    /** Starts all three, and returns when they have applied one command at the latest feature level. */
+    void startAll() {
+        ALL.forEach(this::start);
+        awaitHealthy("n1", "n2", "n3");
+        add("n1", 1);
+        ALL.forEach(this::sum);
+    }
+
+    void stop(String... nodes) {
+        Stream.of(nodes).map(systems::get).forEach(ActorSystem::terminate);
+        Stream.of(nodes).forEach(node -> result(systems.remove(node).getWhenTerminated()));
+    }
+
+    Murmuration on(String node) {
+        return Murmuration.get(systems.get(node));
+    }
+
+    Replica<Long> replica(String node) {
+        return replicas.get(node);
+    }
+
+    long add(String node, long amount) {
+        return result(replica(node).ask(new Add(amount), LONG));
+    }
+
+    long sum(String node) {
+        return result(replica(node).readIndexed(sum -> sum, LONG)).value();
+    }
+
+    Status status(String node) {
+        return result(replica(node).status());
+    }
+
+    void awaitHealthy(String... nodes) {
+        for (String node : nodes) {
+            await(() -> assertThat(status(node))
+                    .matches(status -> status.leader() != null && status.why() == null)
+                    .matches(status -> status.featureLevel() == FeatureLevel.LATEST));
+        }
+    }
+
+    /** Waits for a finding of a kind that has all these words, and returns its sentence. */
+    String awaitFinding(String node, Finding.Kind kind, String... words) {
+        AtomicReference<String> sentence = new AtomicReference<>();
+        await(() -> assertThat(result(replica(node).explain()).findings()).anySatisfy(finding -> {
+            assertThat(finding.kind()).isEqualTo(kind);
+            assertThat(finding.sentence()).contains(words);
+            sentence.set(finding.sentence());
+        }));
+        return sentence.get();
+    }
+
+    static void await(ThrowingRunnable holds) {
+        Awaitility.await().atMost(LONG).untilAsserted(holds);
+    }
+
+    static <T> T result(CompletionStage<T> stage) {
+        assertThat(stage).succeedsWithin(LONG.multipliedBy(2));
+        return stage.toCompletableFuture().join();
+    }
+
+    static Throwable failure(CompletionStage<?> stage) {
+        return result(stage.handle(
+                (value, failure) -> failure instanceof CompletionException ? failure.getCause() : failure));
+    }
+
+    Path directory(String name) {
+        return root.resolve(name);
+    }
+
+    /** Replaces one directory with a copy of another. */
+    void copy(String from, String to) throws IOException {
+        wipe(to);
+        try (Stream<Path> files = Files.walk(directory(from))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, directory(to).resolve(directory(from).relativize(file)));
+            }
+        }
+    }
+
+    void wipe(String name) throws IOException {
+        if (Files.exists(directory(name))) {
+            try (Stream<Path> files = Files.walk(directory(name))) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        stop(systems.keySet().toArray(String[]::new));
+    }
+}

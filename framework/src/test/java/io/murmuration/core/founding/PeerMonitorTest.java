@@ -1,0 +1,189 @@
+package io.murmuration.core.founding;
+
+import static io.murmuration.core.log.Logs.members;
+import static io.murmuration.core.log.Logs.peer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.model.Ballot;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.Lineage;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Notice;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.Replay;
+import io.murmuration.core.model.StoreRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class PeerMonitorTest {
+
+    private static final long T = 500;
+    private static final UUID OWN = new UUID(1, 1);
+    private static final UUID OTHER = new UUID(2, 2);
+    private static final Halt.Fork FORK = new Halt.Fork(4, "Evidence.");
+
+    private final List<Object> effects = new ArrayList<>();
+    private final PeerPort port = new PeerPort() {
+        @Override
+        public void send(String node, FoundingRpc rpc) {
+            effects.add(node + " " + rpc.getClass().getSimpleName());
+        }
+
+        @Override
+        public void askIfDeleted(String node) {
+            effects.add(node + " IsDeleted");
+        }
+
+        @Override
+        public void describe(Peer peer) {
+            effects.add("describe " + peer.node());
+        }
+
+        @Override
+        public void described(Peer from, FoundingRpc.Leads message) {
+            effects.add("described");
+        }
+
+        @Override
+        public void otherGroups(List<Notice> notices) {
+            effects.add(notices.stream().map(Notice::node).toList());
+        }
+
+        @Override
+        public void halt(Halt halt) {
+            effects.add(halt);
+        }
+
+        @Override
+        public void deleted() {
+            effects.add("deleted");
+        }
+    };
+
+    private static Recovered journal(Members founded, Members current) {
+        return new Recovered(
+                peer("n1").incarnation(),
+                OWN,
+                new Ballot(3, null),
+                new EntryId(9, 3),
+                founded,
+                current.withFeatureLevel(FeatureLevel.LINEAGE),
+                List.of());
+    }
+
+    private PeerMonitor monitor(Members founded, Members current) {
+        return new PeerMonitor(peer("n1"), journal(founded, current), T, true, port, 0);
+    }
+
+    /** The same names on other disks. */
+    private static Members others(String... nodes) {
+        return Members.voting(
+                Stream.of(nodes).map(node -> new Peer(node, OTHER)).toList());
+    }
+
+    private boolean halts(Members founded, Members current, Members original) {
+        effects.clear();
+        FoundingRpc.Leads leads = new FoundingRpc.Leads(OTHER, original, new EntryId(5, 1), Lineage.EMPTY);
+        monitor(founded, current).on(new Peer("n2", OTHER), OTHER, leads, 0);
+        return effects.contains(new Halt.Duplicate(OTHER, original));
+    }
+
+    @Test
+    void aGroupHaltsOnlyIfItNeverChangedAndALargerOneHasAllItsNodes() {
+        Members one = members("n1");
+        Members three = members("n1", "n2", "n3");
+
+        assertThat(halts(one, one, others("n1", "n2", "n3"))).isTrue();
+        assertThat(halts(three, three, others("n1", "n2", "n3", "n4", "n5"))).isTrue();
+        assertThat(halts(three, three, others("n1", "n2", "n3")))
+                .as("equal names")
+                .isFalse();
+        assertThat(halts(one, one, others("n1"))).as("equal names").isFalse();
+        assertThat(halts(three, three, others("n1"))).as("a smaller group").isFalse();
+        assertThat(halts(one, one, others("n2", "n3"))).as("other names").isFalse();
+        assertThat(halts(one, three, others("n1", "n2", "n3", "n4")))
+                .as("it has changed")
+                .isFalse();
+    }
+
+    @Test
+    void anotherGroupIsReportedUntilItFallsSilentAndTheExchangeEnds() {
+        PeerMonitor monitor = monitor(members("n1"), members("n1"));
+        monitor.leaderKnown(true, 0);
+        FoundingRpc.Knows knows = new FoundingRpc.Knows(OTHER, others("n1", "n2"), others("n1"));
+
+        monitor.on(new Peer("n2", OTHER), OTHER, knows, 0);
+        monitor.on(new Peer("n2", OTHER), OTHER, knows, 1);
+        monitor.tick(List.of(), 20 * T);
+        monitor.tick(List.of(), 20 * T + 1);
+
+        assertThat(effects).containsExactly(List.of("n2"), "n2 Knows", "describe n2", "describe n2", List.of());
+    }
+
+    @Test
+    void onlyAVotersForkHaltsThisReplica() {
+        PeerMonitor monitor = monitor(members("n1", "n2"), members("n1", "n2"));
+        FoundingRpc.Forked forked = new FoundingRpc.Forked(FORK, new EntryId(7, 2), 5);
+
+        monitor.on(peer("n3"), OWN, forked, 0);
+        monitor.on(peer("n2"), OTHER, forked, 0);
+        monitor.on(peer("n2"), OWN, forked, 0);
+
+        assertThat(effects).containsExactly("describe n3", FORK);
+    }
+
+    @Test
+    void theTombstoneOfAnotherGroupDeletesNothing() {
+        PeerMonitor monitor = monitor(members("n1", "n2"), members("n1", "n2"));
+
+        monitor.on(peer("n2"), OTHER, new FoundingRpc.Deleted(OTHER), 0);
+        assertThat(effects).isEmpty();
+        monitor.on(peer("n2"), OWN, new FoundingRpc.Deleted(OWN), 0);
+        assertThat(effects).containsExactly("deleted");
+    }
+
+    @Test
+    void asksAroundWithoutALeaderAndFallsSilentWithOne() {
+        PeerMonitor monitor = monitor(members("n1", "n2"), members("n1", "n2"));
+
+        monitor.tick(List.of("n1", "n2", "n9"), 2 * T);
+        monitor.on(peer("n2"), OWN, new FoundingRpc.Knows(OWN, members("n2", "n4"), members("n1", "n2")), 2 * T);
+
+        assertThat(effects).containsExactly("n9 AreYouEmpty", "n2 AreYouEmpty", "n2 IsDeleted", "n4 AreYouEmpty");
+        monitor.leaderKnown(true, 2 * T);
+        for (int tick = 2; tick <= 5; tick++) {
+            monitor.tick(List.of(), tick * 2 * T);
+        }
+        assertThat(monitor.needsTicks()).isFalse();
+    }
+
+    @Test
+    void aTokenFitsOneReplicaAndMakesItTheOnlyMember() {
+        Recovered journal = journal(members("n1", "n2"), members("n1", "n2"));
+        HaltedReplica halted = new HaltedReplica(peer("n1"), journal, FORK, T, port, 0);
+        halted.on(peer("n2"), OWN, new FoundingRpc.Forked(new Halt.Fork(2, "Earlier."), new EntryId(30, 4), 0x1234));
+
+        Replay replay = new Replay();
+        replay.add(new StoreRecord.PrefixDropped(new StoreRecord.Base(
+                OWN,
+                peer("n1").incarnation(),
+                journal.founded(),
+                journal.members(),
+                journal.ballot(),
+                journal.base())));
+        halted.resume(1, 2).forEach(replay::add);
+
+        assertThat(halted.sentence())
+                .contains("from index 2 to 30", "n1 ends at 9@3; n2 ends at 30@4 on branch 1234", halted.token());
+        assertThat(halted.token()).isNotEqualTo(new HaltedReplica(peer("n2"), journal, FORK, T, port, 0).token());
+        assertThat(replay.result().members()).isEqualTo(members("n1").withFeatureLevel(FeatureLevel.LINEAGE));
+        assertThat(replay.result().commit()).isEqualTo(10);
+    }
+}

@@ -1,0 +1,59 @@
+package io.murmuration.core.log;
+
+import static io.murmuration.core.log.Logs.entries;
+import static io.murmuration.core.log.Logs.id;
+import static io.murmuration.core.log.Logs.peer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.Order;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Ruling;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DeletionTest {
+
+    private static final Moment AT = new Moment(0, 1_000);
+
+    @Test
+    void aGroupEndsWhenItsDeletionIsCommittedAndLogsNothingAfterIt() {
+        ReplicatedLog log = ActivatedLogs.leader();
+
+        List<Effect> ordered = Logs.ordered(log, 1, new Order.DeleteGroup(), AT);
+        log.propose(Logs.GATEWAY, Logs.propose(1, 8, 1), AT);
+        log.flush(0);
+        Logs.ordered(log, 2, new Order.RemoveMembers(List.of("x")), AT);
+        List<Effect> durable = log.written(2, 0);
+        List<Effect> committed = log.receive(peer("f"), new LogRpc.Matched(1, 2, 2), 0);
+
+        assertThat(log.last().index()).isEqualTo(2);
+        assertThat(ordered).doesNotContain(new Effect.Deleted());
+        assertThat(durable).doesNotContain(new Effect.Deleted());
+        assertThat(committed).contains(new Effect.Deleted());
+    }
+
+    @Test
+    void aReplicaThatRestartsBeforeItIsErasedEndsOnlyIfItKnowsTheCommit() {
+        List<Entry> entries = List.of(new Entry(id(1, 1), 0, new Payload.MembersSet(ActivatedLogs.THREE.asDeleted())));
+
+        assertThat(ActivatedLogs.restarted("f", 1, EntryId.NONE, entries, 0).fence(1, 2, 0))
+                .doesNotContain(new Effect.Deleted());
+        assertThat(ActivatedLogs.restarted("f", 1, EntryId.NONE, entries, 1).fence(1, 2, 0))
+                .contains(new Effect.Deleted());
+    }
+
+    @Test
+    void isDeclinedBeforeTheActivation() {
+        ReplicatedLog log = Logs.leader(1, List.of(), new ArrayList<>());
+
+        ClientRpc answer =
+                Logs.answers(Logs.ordered(log, 1, new Order.DeleteGroup(), AT)).get(0);
+
+        assertThat(((ClientRpc.Ruled) answer).ruling()).isInstanceOf(Ruling.Declined.class);
+    }
+}

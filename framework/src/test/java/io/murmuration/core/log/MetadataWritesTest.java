@@ -1,0 +1,88 @@
+package io.murmuration.core.log;
+
+import static io.murmuration.core.log.ActivatedLogs.T;
+import static io.murmuration.core.log.ActivatedLogs.written;
+import static io.murmuration.core.log.Logs.all;
+import static io.murmuration.core.log.Logs.entries;
+import static io.murmuration.core.log.Logs.id;
+import static io.murmuration.core.log.Logs.one;
+import static io.murmuration.core.log.Logs.peer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.model.JournalPrefix;
+import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.SnapshotRpc;
+import io.murmuration.core.model.StoreRecord;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The commit index and the lineage are stored without an fsync per command. */
+class MetadataWritesTest {
+
+    private final ReplicatedLog log = ActivatedLogs.leader();
+
+    private List<Effect> command(long serial, long now) {
+        log.propose(Logs.GATEWAY, Logs.propose(serial, 8, serial), new Moment(now, 1_000));
+        List<Effect> effects = new ArrayList<>(log.flush(now));
+        effects.addAll(log.written(one(effects, Effect.Write.class).sequence(), now));
+        effects.addAll(
+                log.receive(peer("f"), new LogRpc.Matched(1, 1, log.last().index()), now));
+        effects.addAll(log.wake(now));
+        return effects;
+    }
+
+    @Test
+    void underLoadTheCommitIndexSharesAWriteWithEntries() {
+        List<Effect> effects = new ArrayList<>();
+        for (int serial = 1; serial <= 1_000; serial++) {
+            effects.addAll(command(serial, serial * T / 100));
+        }
+
+        assertThat(all(effects, Effect.Write.class)).hasSize(1_000);
+        assertThat(written(effects))
+                .filteredOn(StoreRecord.CommitNoted.class::isInstance)
+                .hasSize(100);
+    }
+
+    @Test
+    void anIdleLogWritesItOnce() {
+        command(1, 0);
+
+        assertThat(written(log.wake(T - 1))).isEmpty();
+        assertThat(written(log.wake(T))).containsExactly(new StoreRecord.CommitNoted(2));
+        log.written(3, T);
+        assertThat(written(log.wake(10 * T))).isEmpty();
+    }
+
+    @Test
+    void aStopWritesItAtOnce() {
+        command(1, 0);
+
+        assertThat(written(log.noteCommit(1))).containsExactly(new StoreRecord.CommitNoted(2));
+    }
+
+    @Test
+    void nothingIsWrittenBeforeTheActivation() {
+        ReplicatedLog old = Logs.committed(entries(1, 1, 1), 2, 0);
+
+        assertThat(old.wake(10 * T)).isEmpty();
+        assertThat(old.noteCommit(10 * T)).isEmpty();
+    }
+
+    @Test
+    void theLineageIsRepeatedBeforeEachBase() {
+        command(1, 0);
+        log.applied(2);
+        SnapshotRpc.Held held = new SnapshotRpc.Held(new SnapshotRpc.SnapshotId(peer("l"), 2, 0), id(2, 1), 10);
+
+        List<StoreRecord> records = written(log.compact(held, 0));
+
+        assertThat(records).hasExactlyElementsOfTypes(StoreRecord.LineageNoted.class, StoreRecord.PrefixDropped.class);
+        JournalPrefix prefix = new JournalPrefix();
+        prefix.next(7, records.get(0));
+        assertThat(prefix.next(8, records.get(1)))
+                .as("the last record that may be deleted")
+                .isEqualTo(6);
+    }
+}
