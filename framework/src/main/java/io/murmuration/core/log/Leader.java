@@ -109,6 +109,7 @@ final class Leader {
     }
 
     void propose(String node, Propose proposed, Moment at) {
+        proposals.dropAbandoned(proposed);
         boolean early = awaitsActivation(proposed, at.nanos());
         Propose message = early ? proposed : known(node, proposed, at.nanos());
         if (early || overloaded(Proposals.size(message), at)) {
@@ -117,7 +118,7 @@ final class Leader {
             refuse(node, new Refused(message.life(), message.batch(), serials, Refusal.OVERLOADED, own(), true));
             return;
         }
-        proposals.add(node, message, at.millis());
+        proposals.add(state, node, message, at.millis());
         askForFlush();
     }
 

@@ -11,16 +11,28 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Payload;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Mutable, on the hot path. Those who wait for proposals: first in a queue, then for an entry known by index
  * <em>and</em> term (thesis 6.3). A copy is said to be surely gone only if it never was in the log, or if another entry
  * is committed in its place: truncated is not gone, another node may hold it and win [B1].
+ *
+ * <p>A retry of a command that is still queued or uncommitted is not logged again: on a slow disk the duplicates would
+ * delay every command and so cause more retries. The retry takes the place of the earlier copy, which is surely
+ * refused. Queued commands that their Gateway has given up on are dropped, so that they do not delay those that it
+ * waits for.
  */
 final class Proposals {
     /** How many bytes may wait in the queue. */
@@ -39,6 +51,10 @@ final class Proposals {
     private final ArrayDeque<Run> appended = new ArrayDeque<>();
     /** Runs of past leaderships whose fate is open. */
     private final ArrayDeque<Run> doubts = new ArrayDeque<>();
+    /**
+     * The messages with commands in {@link #queue} or {@link #appended}, by the life of their Gateway, oldest first.
+     */
+    private final Map<UUID, ArrayDeque<Copy>> uncommitted = new HashMap<>();
 
     private int queued;
     private long queueBytes;
@@ -53,6 +69,12 @@ final class Proposals {
         final List<Long> serials;
         final List<Payload> payloads;
         int taken;
+        /** How many of its payloads are known to be committed. */
+        int committed;
+        /** No serial in this or an earlier uncommitted message of its Gateway is higher. */
+        long highestSerial;
+        /** For each payload, the number of the message that it stands for; null until a retry replaces one. */
+        private long @Nullable [] batches;
 
         Copy(String node, UUID life, long batch, long millis, List<Long> serials, List<Payload> payloads) {
             this.node = node;
@@ -61,6 +83,21 @@ final class Proposals {
             this.millis = millis;
             this.serials = serials;
             this.payloads = payloads;
+        }
+
+        long batchAt(int position) {
+            return batches == null ? batch : batches[position];
+        }
+
+        /** The payload stands for the later of two messages from now on; returns the number of the other one. */
+        long merge(int position, long retry) {
+            if (batches == null) {
+                batches = new long[payloads.size()];
+                Arrays.fill(batches, batch);
+            }
+            long before = batches[position];
+            batches[position] = Math.max(before, retry);
+            return Math.min(before, retry);
         }
 
         /** An {@link Open} has no serials. */
@@ -109,17 +146,76 @@ final class Proposals {
         return queueBytes;
     }
 
-    void add(String node, Propose message, long millis) {
-        List<Long> serials = new ArrayList<>(message.proposals().size());
-        List<Payload> payloads = new ArrayList<>(message.proposals().size());
-        for (Proposal proposal : message.proposals()) {
+    /**
+     * Drops the queued messages of this Gateway in which all serials are below the lowest that it waits for. Their
+     * callers already have an outcome, so no refusal is sent.
+     */
+    void dropAbandoned(Propose message) {
+        ArrayDeque<Copy> copies = uncommitted.get(message.life());
+        if (copies == null || copies.element().highestSerial >= message.lowest()) {
+            return;
+        }
+        Set<Copy> abandoned = copies.stream()
+                .filter(copy -> copy.taken == 0 && copy.highestSerial < message.lowest())
+                .collect(Collectors.toSet());
+        if (abandoned.isEmpty()) {
+            return;
+        }
+        abandoned.forEach(copy -> count(copy, -1));
+        queue.removeAll(abandoned);
+        copies.removeAll(abandoned);
+        if (copies.isEmpty()) {
+            uncommitted.remove(message.life());
+        }
+    }
+
+    void add(LogState state, String node, Propose message, long millis) {
+        ArrayDeque<Copy> earlier = uncommitted.get(message.life());
+        long highest = earlier == null ? 0 : earlier.getLast().highestSerial;
+        List<Proposal> fresh = message.proposals();
+        // Serials ascend within a message, so the first one tells whether there can be a retry among them.
+        if (earlier != null && !fresh.isEmpty() && fresh.get(0).serial() <= highest) {
+            fresh = mergeRetries(state, earlier, message);
+        }
+        if (fresh.isEmpty()) {
+            return;
+        }
+        List<Long> serials = new ArrayList<>(fresh.size());
+        List<Payload> payloads = new ArrayList<>(fresh.size());
+        for (Proposal proposal : fresh) {
+            highest = Math.max(highest, proposal.serial());
             serials.add(proposal.serial());
             payloads.add(
                     new Payload.Proposed(message.session(), proposal.serial(), message.lowest(), proposal.command()));
         }
-        if (!payloads.isEmpty()) {
-            enqueue(new Copy(node, message.life(), message.batch(), millis, serials, payloads));
+        Copy copy = new Copy(node, message.life(), message.batch(), millis, serials, payloads);
+        copy.highestSerial = highest;
+        uncommitted.computeIfAbsent(copy.life, life -> new ArrayDeque<>(2)).add(copy);
+        enqueue(copy);
+    }
+
+    /**
+     * Merges the retries in a message into the copies that wait, and returns its other commands. The Gateway waits for
+     * the later message, so the refusal of the earlier one only tells it that a single copy can take effect.
+     */
+    private static List<Proposal> mergeRetries(LogState state, ArrayDeque<Copy> earlier, Propose message) {
+        Map<Long, Proposal> fresh = new LinkedHashMap<>();
+        message.proposals().forEach(proposal -> fresh.put(proposal.serial(), proposal));
+        Map<Long, List<Long>> replaced = new TreeMap<>();
+        for (Copy copy : earlier) {
+            for (int at = copy.committed; at < copy.serials.size(); at++) {
+                Long serial = copy.serials.get(at);
+                // The same message delivered twice replaces nothing.
+                if (fresh.remove(serial) != null && copy.batchAt(at) != message.batch()) {
+                    replaced.computeIfAbsent(copy.merge(at, message.batch()), batch -> new ArrayList<>())
+                            .add(serial);
+                }
+            }
         }
+        String own = state.self().node();
+        replaced.forEach((batch, serials) -> state.emit(new Effect.Answer(
+                earlier.element().node, new Refused(message.life(), batch, serials, Refusal.OVERLOADED, own, true))));
+        return List.copyOf(fresh.values());
     }
 
     void add(String node, Open message, long millis) {
@@ -162,6 +258,14 @@ final class Proposals {
     void committed(long commit) {
         for (Run next = appended.peek(); next != null && next.last() <= commit; next = appended.peek()) {
             appended.remove();
+            Copy copy = next.copy();
+            copy.committed = next.until();
+            if (copy.committed == copy.serials.size()) {
+                uncommitted.computeIfPresent(copy.life, (life, copies) -> {
+                    copies.remove();
+                    return copies.isEmpty() ? null : copies;
+                });
+            }
         }
     }
 
@@ -179,6 +283,7 @@ final class Proposals {
             refuse(state, copy, copy.taken, copy.payloads.size(), leader, true);
         }
         queue.clear();
+        uncommitted.clear();
         queued = 0;
         queueBytes = 0;
     }
@@ -219,16 +324,28 @@ final class Proposals {
 
     private void enqueue(Copy copy) {
         queue.add(copy);
-        queued += copy.payloads.size();
+        count(copy, 1);
+    }
+
+    /** Adds a whole message to the size of the queue, or with a sign of -1 subtracts it. */
+    private void count(Copy copy, int sign) {
+        queued += sign * copy.payloads.size();
         for (Payload payload : copy.payloads) {
-            queueBytes += ENTRY_BYTES + payload.size();
+            queueBytes += sign * (ENTRY_BYTES + payload.size());
         }
     }
 
     private static void refuse(
             LogState state, Copy copy, int from, int until, @Nullable String leader, boolean surely) {
-        ClientRpc refused =
-                new Refused(copy.life, copy.batch, copy.serials(from, until), Refusal.NOT_LEADER, leader, surely);
-        state.emit(new Effect.Answer(copy.node, refused));
+        int start = from;
+        for (int end = from + 1; end <= until; end++) {
+            long batch = copy.batchAt(start);
+            if (end == until || copy.batchAt(end) != batch) {
+                ClientRpc refused =
+                        new Refused(copy.life, batch, copy.serials(start, end), Refusal.NOT_LEADER, leader, surely);
+                state.emit(new Effect.Answer(copy.node, refused));
+                start = end;
+            }
+        }
     }
 }

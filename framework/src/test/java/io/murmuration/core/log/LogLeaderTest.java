@@ -335,7 +335,7 @@ class LogLeaderTest {
         int accepted = 0;
 
         while (accepted < 1_000
-                && answers(log.propose(Logs.GATEWAY, propose(accepted, 100 << 10, 1), START))
+                && answers(log.propose(Logs.GATEWAY, propose(accepted, 100 << 10, accepted + 1), START))
                         .isEmpty()) {
             accepted++;
         }

@@ -35,4 +35,18 @@ final class RetryMutants {
                         .caughtByUnitTest("io.murmuration.core.snapshot.ServingTest"
                                 + "#asksAgainWithGrowingPausesUntilTheReplacementIsDurable"));
     }
+
+    static List<Mutant> merging() {
+        return List.of(
+                Mutant.of("merged retry refused too", "thesis 6.3", "no copy stands for an entry that takes effect")
+                        .patch(
+                                "core/log/Proposals.java",
+                                "String own = state.self().node();",
+                                "String own = state.self().node(); replaced.put(message.batch(),"
+                                        + " replaced.values().stream().flatMap(List::stream).toList());")
+                        .caughtBy("HONEST_OUTCOME", "EXACTLY_ONCE"),
+                Mutant.of("retry merged across terms", "thesis 6.3", "a retry is merged into a copy that is gone")
+                        .patch("core/log/Proposals.java", "uncommitted.clear();", "")
+                        .caughtByUnitTest("io.murmuration.core.log.ProposalRetryTest#logsARetryInALaterTerm"));
+    }
 }

@@ -30,6 +30,12 @@ final class RegressionSeedsTest {
         recovers(SLOW_DISKS.seed(seed));
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {70, 137, 498, 524})
+    void aSlowLeaderIsNotCongestedByRetriesAndAbandonedCommands(long seed) {
+        recovers(SLOW_DISKS.seed(seed));
+    }
+
     private static void recovers(SimulatedCluster<?> cluster) {
         assertThat(cluster.run(Registers::next).answered()).isPositive();
     }
