@@ -24,6 +24,8 @@ final class HandOver {
     static final long BEHIND_BYTES_MAX = Progress.WINDOW_BYTES;
     /** So many askers are told how it ended; the others ask again. */
     private static final int ASKERS_MAX = 64;
+    /** Commands are held back for at most this many election timeouts, even if the target makes progress. */
+    private static final int HOLD_TIMEOUTS_MAX = 3;
 
     private final LogState state;
     private final Replication replication;
@@ -34,6 +36,9 @@ final class HandOver {
     private @Nullable String wanted;
     private @Nullable Peer target;
     private long until;
+    private long holdUntil;
+    /** The target's match index when it was last looked at. */
+    private long matched;
 
     private enum Phase {
         /** Nothing is handed over. */
@@ -97,8 +102,14 @@ final class HandOver {
     }
 
     /** The log of the target, or the own one, has grown. */
-    void advanced() {
+    void advanced(long now) {
         Peer to = target;
+        if (phase == Phase.LEVELLING && to != null && replication.counted(to) > matched) {
+            // A slow disk needs two fsyncs to catch up. Giving up between them would release new entries, and the
+            // next attempt would be just as far behind.
+            matched = replication.counted(to);
+            until = Deadline.earlier(now + state.settings().timeoutNanos(), holdUntil);
+        }
         if (phase == Phase.LEVELLING && to != null && level(to)) {
             phase = Phase.CAMPAIGNING;
             state.emit(new Effect.HandOver(term, new HandOverStep.Level(to)));
@@ -226,7 +237,9 @@ final class HandOver {
             phase = Phase.LEVELLING;
             target = to;
             until = now + state.settings().timeoutNanos();
-            advanced();
+            holdUntil = now + HOLD_TIMEOUTS_MAX * state.settings().timeoutNanos();
+            matched = progress.counted();
+            advanced(now);
         }
     }
 

@@ -396,7 +396,7 @@ final class Leader {
         replication.feedAll(now);
         change.step(now);
         activation.step(now);
-        handOver.advanced();
+        handOver.advanced(now);
         if (state.commit() > before && state.members().deleted()) {
             replication.tellAll(now);
             state.reportIfDeleted();

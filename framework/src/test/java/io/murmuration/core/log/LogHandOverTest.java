@@ -117,6 +117,21 @@ class LogHandOverTest {
         assertThat(ruling(ordered("l"))).isInstanceOf(Ruling.Declined.class);
     }
 
+    @Test
+    void waitsForATargetThatMakesProgressButForThreeTimeoutsAtMost() {
+        committed();
+        flushed(1, 1, 2, 3, 4);
+        chosen("a");
+
+        for (int step = 1; step <= 3; step++) {
+            long now = step * (T - 1);
+            log.receive(peer("a"), new Matched(3, 2, 1 + step), now);
+            assertThat(log.wake(now + 2)).doesNotContain(GIVEN_UP);
+        }
+
+        assertThat(log.wake(3 * T)).contains(GIVEN_UP);
+    }
+
     /** It was on its way when the hand-over was given up: whoever ordered it has been told so. */
     @Test
     void lateCopyOfAHandOverThatFailedHandsNothingOver() {

@@ -25,7 +25,7 @@ final class RegressionSeedsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {87, 585})
+    @ValueSource(longs = {87, 585, 992, 1337})
     void sessionsEndAndLeadersRetireOnSlowDisks(long seed) {
         recovers(SLOW_DISKS.seed(seed));
     }
