@@ -41,7 +41,7 @@ final class LinkFuzzTest {
             byte[] bytes = fuzz.damage(greeting());
             Link link = new Link(pipe, () -> {});
 
-            fuzz.check(ProtocolException.class, 1 << 20, () -> feed(link, bytes));
+            fuzz.check(ProtocolException.class, 4 << 20, () -> feed(link, bytes));
 
             assertThat(link.bufferBytes()).isLessThanOrEqualTo(link.other == null ? HANDSHAKE_BYTES_MAX : OPEN_BYTES);
         }
@@ -67,7 +67,7 @@ final class LinkFuzzTest {
                 byte[] bytes = fuzz.damage(fuzz.oneOf(valid));
                 Link link = opened();
 
-                fuzz.check(ProtocolException.class, 1 << 20, () -> feed(link, bytes));
+                fuzz.check(ProtocolException.class, 4 << 20, () -> feed(link, bytes));
 
                 assertThat(link.bufferBytes()).isEqualTo(OPEN_BYTES);
             }

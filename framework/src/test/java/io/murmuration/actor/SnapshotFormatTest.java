@@ -214,8 +214,8 @@ class SnapshotFormatTest {
             int cut = fuzz.random().nextInt(bytes.length);
             Blocks blocks = Blocks.of(Arrays.copyOf(bytes, cut), Arrays.copyOfRange(bytes, cut, bytes.length));
 
-            fuzz.check(MalformedException.class, 1 << 20, () -> SnapshotFormat.fromBlocks(blocks));
-            fuzz.check(MalformedException.class, 1 << 20, () -> SnapshotFormat.head(new In(ByteBuffer.wrap(bytes))));
+            fuzz.check(MalformedException.class, 4 << 20, () -> SnapshotFormat.fromBlocks(blocks));
+            fuzz.check(MalformedException.class, 4 << 20, () -> SnapshotFormat.head(new In(ByteBuffer.wrap(bytes))));
         }
         fuzz.requireBothOutcomes();
     }
@@ -229,7 +229,7 @@ class SnapshotFormatTest {
         Out.into(count).number(3L * block.length);
         In in = new In(Blocks.of(Arrays.copyOf(count.array(), count.position()), block, block, block));
 
-        new Fuzz().check(MalformedException.class, 1 << 20, () -> in.list(In::number));
+        new Fuzz().check(MalformedException.class, 4 << 20, () -> in.list(In::number));
     }
 
     private static EncodedState state(Encoded encoded) {

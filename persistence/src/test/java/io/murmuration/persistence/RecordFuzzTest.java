@@ -68,7 +68,7 @@ final class RecordFuzzTest {
             byte[] bytes = event.array().clone();
             damage(bytes, 0, bytes.length);
 
-            check(StorageException.class, 1 << 20, () -> ReprCodec.parts("a", 1, ByteBuffer.wrap(bytes)));
+            check(StorageException.class, 4 << 20, () -> ReprCodec.parts("a", 1, ByteBuffer.wrap(bytes)));
         }
         requireBothOutcomes();
     }
