@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 final class RecordFuzzTest {
     private static final int SEGMENT_BYTES = 400;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private static final List<RecordKind> KINDS = List.of(RecordKind.values());
     private static final int[] EXTREMES = {0, 1, -1, 255, 1 << 24, Integer.MAX_VALUE - 8, Integer.MIN_VALUE};
 
     private final long seed = Long.getLong("fuzz.seed", System.nanoTime());
@@ -153,7 +154,7 @@ final class RecordFuzzTest {
         int end = body + ByteBuffer.wrap(bytes).getInt(start);
         RecordKind kind = target.record().kind();
         if (end == body || random.nextInt(8) == 0) {
-            kind = RecordKind.values()[random.nextInt(RecordKind.values().length)];
+            kind = KINDS.get(random.nextInt(KINDS.size()));
         } else if (random.nextInt(8) == 0) {
             end = body + random.nextInt(end - body);
         } else {
