@@ -116,6 +116,7 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
         ClientSettings known = new ClientSettings(
                 group, node, settings.founders(), settings.electionTimeout(), settings.gatewayBytesMax());
         this.client = new Client(known.among(BusyGroups.of(context.getSystem())), new SecureRandom());
+        client.recovering(answering != null);
     }
 
     /**
@@ -300,6 +301,7 @@ final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.P
         why = down.why();
         trouble = role.equals("stopped") ? why : trouble;
         subscriptions.down();
+        client.recovering(role.equals("recovering"));
         return perform(client.down(down.why(), System.nanoTime()));
     }
 

@@ -289,6 +289,16 @@ public final class Client {
     }
 
     /**
+     * Whether a replica that does not run is reading its journal, so that local reads wait for it. Called before
+     * {@link #down}.
+     *
+     * @param recovering false if it is down for another reason
+     */
+    public void recovering(boolean recovering) {
+        reads.recovering(recovering);
+    }
+
+    /**
      * The replica of this node does not run. Commands go on if the group's id is known.
      *
      * @param why what happened, as a sentence

@@ -51,6 +51,7 @@ final class Reads {
     private long nextRound = 1;
     private long turn;
     private boolean running;
+    private boolean recovering;
     private String whyDown;
 
     Reads(ClientSettings settings, LeaderSearch search, UUID life, String whyDown) {
@@ -94,16 +95,22 @@ final class Reads {
         }
     }
 
-    /** A read of whatever this node has applied. It does not wait for a replica that does not run. */
+    /** A read of whatever this node has applied. It waits for a replica that is recovering, and for no other. */
     void local(Request request, List<Effect> out) {
-        if (!running) {
+        if (!running && !recovering) {
             out.add(down(request));
         } else if (admit(request, out)) {
             Read read = new Read(request, true);
             read.index = 0;
             add(read);
-            query(0, List.of(read), out);
+            if (running) {
+                query(0, List.of(read), out);
+            }
         }
+    }
+
+    void recovering(boolean now) {
+        recovering = now;
     }
 
     private boolean admit(Request request, List<Effect> out) {
@@ -242,7 +249,7 @@ final class Reads {
         forgetMachine();
         whyDown = why;
         for (Read read : open.all()) {
-            if (read.local) {
+            if (read.local && !recovering) {
                 remove(read);
                 out.add(down(read.request));
             }

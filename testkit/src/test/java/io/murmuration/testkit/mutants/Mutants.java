@@ -44,6 +44,8 @@ final class Mutants {
         all.addAll(UpgradeMutants.pausing());
         all.addAll(IncidentMutants.forks());
         all.addAll(IncidentMutants.groups());
+        all.addAll(RetryMutants.retries());
+        all.addAll(RetryMutants.merging());
         return all;
     }
 }

@@ -39,7 +39,7 @@ final class OtherMutants {
                 Mutant.of("everybody founds", "Founding, [A5]", "each node that has heard from all founds a group")
                         .patch(
                                 "core/founding/Founding.java",
-                                "this.founds = mayFound && founders.get(0).equals(node);",
+                                "this.founds = mayFound && first;",
                                 "this.founds = mayFound;")
                         .caughtBy("FOUNDED_ONCE"),
                 Mutant.of("empty is said too early", "[A5]", "a node tells an incarnation that is not durable")

@@ -178,8 +178,8 @@ final class PrefixMutants {
                 Mutant.of("journal deleted one record too far", "rule Store 4", "a record goes that still counts")
                         .patch(
                                 "core/model/JournalPrefix.java",
-                                "(live == null ? sequence : Math.min(live.sequence(), sequence)) - 1;",
-                                "live == null ? sequence - 1 : Math.min(live.sequence(), sequence);")
+                                "live == null ? sequence : Math.min(live.sequence(), sequence)) - 1;",
+                                "live == null ? sequence : Math.min(live.sequence(), sequence) + 1) - 1;")
                         .caughtBy("CORE: records are missing", "NEVER_FORGETS"));
     }
 }
