@@ -16,6 +16,7 @@ import org.apache.pekko.event.NoMarkerLogging$;
  * evict it, so a path whose actor has stopped stays dead for other nodes even after a new actor takes the name. Pekko
  * has no public API for such a reference; this class and {@link Entrance} contain all use of the internal one.
  */
+@SuppressWarnings("serial") // Pekko serializes a reference as its path
 final class Door extends VirtualPathContainer {
     private final Consumer<Wire> receiver;
 

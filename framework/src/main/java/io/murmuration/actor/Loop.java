@@ -72,6 +72,13 @@ final class Loop implements Executor {
     private static final long LOOK_MILLIS = 1_000;
 
     private final ThreadFactory threads;
+
+    /**
+     * A turn also ends after this time. Tasks are slow in a JVM that has just started, and elections would otherwise
+     * time out while the heartbeats that they wait for lie unread in a socket, or unsent in a buffer.
+     */
+    private final long turnNanos;
+
     private final Selector selector;
     private final Queue<Runnable> first = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -96,6 +103,11 @@ final class Loop implements Executor {
     private int looks;
 
     Loop(ThreadFactory threads) throws IOException {
+        this(threads, Long.MAX_VALUE);
+    }
+
+    Loop(ThreadFactory threads, long turnNanos) throws IOException {
+        this.turnNanos = turnNanos;
         this.threads = threads;
         this.selector = Selector.open();
         this.shift = new Shift();
@@ -282,7 +294,8 @@ final class Loop implements Executor {
 
         /** Runs what waits, but for guests; false if this thread is not the loop's any more. */
         private boolean turn() {
-            for (int i = 0; i < TURN; i++) {
+            long began = System.nanoTime();
+            for (int i = 0; i < TURN && (i == 0 || System.nanoTime() - began < turnNanos); i++) {
                 Runnable next = next();
                 if (next == null) {
                     behind = false;

@@ -48,10 +48,15 @@ public final class Loops extends AbstractExecutorService {
      * @param factory makes them
      */
     Loops(int threads, ThreadFactory factory) {
+        this(threads, factory, Long.MAX_VALUE);
+    }
+
+    /** The same, with loops that attend to their sockets after running tasks for at most this long. */
+    Loops(int threads, ThreadFactory factory, long turnNanos) {
         this.factory = factory;
         try {
             for (int i = 0; i < threads; i++) {
-                loops.add(new Loop(factory));
+                loops.add(new Loop(factory, turnNanos));
             }
         } catch (IOException e) {
             throw new UncheckedIOException("A dispatcher of type Loops cannot be started: " + e.getMessage(), e);
@@ -155,10 +160,11 @@ public final class Loops extends AbstractExecutorService {
     /** Made by Pekko for {@code executor = "io.murmuration.actor.Loops$Configurator"}. */
     public static final class Configurator extends ExecutorServiceConfigurator {
         private final int threads;
+        private final long turnNanos;
         private final Scheduler scheduler;
 
         /**
-         * Reads {@code loops.parallelism-min}, {@code -factor} and {@code -max} of the dispatcher.
+         * Reads {@code loops.parallelism-min}, {@code -factor}, {@code -max} and {@code loops.turn-max}.
          *
          * @param config the dispatcher's
          * @param prerequisites the system's
@@ -167,6 +173,10 @@ public final class Loops extends AbstractExecutorService {
             super(config, prerequisites);
             this.scheduler = prerequisites.scheduler();
             Config loops = config.getConfig("loops");
+            // A dispatcher that an application defined for an earlier release has no such key.
+            this.turnNanos = loops.withFallback(
+                            prerequisites.settings().config().getConfig("murmuration.loops.loops"))
+                    .getDuration("turn-max", TimeUnit.NANOSECONDS);
             this.threads = ThreadPoolConfig.scaledPoolSize(
                     loops.getInt("parallelism-min"),
                     loops.getDouble("parallelism-factor"),
@@ -181,7 +191,7 @@ public final class Loops extends AbstractExecutorService {
             return new ExecutorServiceFactory() {
                 @Override
                 public ExecutorService createExecutorService() {
-                    return new Loops(threads, named).lookedAfterBy(scheduler);
+                    return new Loops(threads, named, turnNanos).lookedAfterBy(scheduler);
                 }
             };
         }

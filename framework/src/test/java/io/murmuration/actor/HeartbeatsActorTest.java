@@ -60,7 +60,8 @@ final class HeartbeatsActorTest {
     @Test
     void whatIsSaidInOneTurnOfALoopLeavesTogether() {
         ActorTestKit kit = ActorTestKit.create(
-                ConfigFactory.parseString("murmuration.loops.loops.parallelism-max = 1\npekko.actor.provider = local")
+                ConfigFactory.parseString("murmuration.loops.loops { parallelism-max = 1, turn-max = 1h }\n"
+                                + "pekko.actor.provider = local")
                         .withFallback(ConfigFactory.load()));
         DispatcherSelector loop = DispatcherSelector.fromConfig("murmuration.loops");
         TestProbe<Wire> other = kit.createTestProbe();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -366,6 +367,30 @@ class LoopsTest {
         assertThat(ran.await(10, SECONDS)).isTrue();
         loops.shutdown();
         return tasks.get();
+    }
+
+    @Test
+    void endsATurnWhoseTasksHaveUsedUpItsTime() throws Exception {
+        long turnNanos = 1_000_000;
+        Loops loops = new Loops(1, daemons, turnNanos);
+        List<String> order = new CopyOnWriteArrayList<>();
+        CountDownLatch done = new CountDownLatch(1);
+
+        loops.execute(() -> {
+            Objects.requireNonNull(Loop.current()).soon(() -> order.add("flush"));
+            loops.execute(() -> {
+                order.add("next task");
+                done.countDown();
+            });
+            long began = System.nanoTime();
+            while (System.nanoTime() - began <= turnNanos) {
+                Thread.onSpinWait();
+            }
+        });
+
+        assertThat(done.await(10, SECONDS)).isTrue();
+        loops.shutdown();
+        assertThat(order).containsExactly("flush", "next task");
     }
 
     private static Loop.Guest guest(Runnable task) {
