@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * What a replica's Machine has spent its time on, so that the Gateway can say why a read missed its deadline. A Machine
  * that runs slow application code answers no message, so this is shared memory. Thread-safe.
  */
+@SuppressWarnings("EnumOrdinal") // an array of primitives, since it is updated for each message
 final class MachineActivity {
     /** What the Machine is doing. */
     enum Kind {
