@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
 public final class Main {
     private Main() {}
 
-    /** Takes {@code --node}, {@code --addresses}, {@code --data-dir} and {@code -Dkey=value}. */
+    /** Takes {@code --node}, {@code --addresses}, {@code --data-dir}, {@code --bootstrap} and {@code -Dkey=value}. */
     public static void main(String[] options) {
         MurmurationNode.run(options, node -> {
             Replica<Inventory> inventory = node.start(Group.of("inventory", Inventory.machine()));

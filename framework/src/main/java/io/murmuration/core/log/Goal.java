@@ -60,7 +60,7 @@ record Goal(String what, SortedSet<String> voters, SortedSet<String> joining, So
     @Nullable
     String wrong(Order order) {
         if (voters.isEmpty()) {
-            return "Nobody would be left to vote; name at least one node that stays. To end the group, stop its nodes.";
+            return "Nobody would be left to vote; name at least one node that stays. To end the group, delete it.";
         }
         if (order instanceof ReplaceMember replace && !voters.contains(replace.node())) {
             return replace.node() + " is no voter of this group, so there is nothing to replace; the voters are "
