@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1.0
  */
 public final class Murmuration implements Extension {
-    /** Findings about the own node that show that the group does not count on its replica. */
-    private static final Set<Finding.Kind> EXPENDABLE =
-            Set.of(Finding.Kind.NOT_A_MEMBER, Finding.Kind.FORKED, Finding.Kind.OTHER_GROUP);
+    private static final Set<String> HALTED_ROLES = Set.of("forked", "duplicate");
 
     private final Node node;
     private final Map<String, Replica<?>> replicas = new ConcurrentHashMap<>();
@@ -81,7 +79,7 @@ public final class Murmuration implements Extension {
 
     /**
      * Stops this node's replica of a group, if it runs, and erases its data. The group goes on. A later {@link #start}
-     * waits to be added as a new member, and bootstraps nothing. To end the group itself, call
+     * waits to be added as a new member; from feature level 2 on it never bootstraps. To end the group itself, call
      * {@link Replica#deleteGroup}.
      *
      * @param group the group's name
@@ -94,15 +92,16 @@ public final class Murmuration implements Extension {
         if (replica == null) {
             return node.erase(group, false);
         }
-        return replica.explain().thenCompose(explanation -> {
-            List<Finding> own = explanation.findings().stream()
-                    .filter(finding -> explanation.node().equals(finding.about()))
-                    .toList();
-            if (own.stream().anyMatch(finding -> EXPENDABLE.contains(finding.kind()))) {
-                return forceRemoveReplica(group);
-            }
-            throw Node.stillMember(group, explanation.node());
-        });
+        return replica.status()
+                .thenCombine(replica.explain(), (status, explanation) -> {
+                    if (!HALTED_ROLES.contains(status.role())
+                            && explanation.findings().stream()
+                                    .noneMatch(each -> each.kind() == Finding.Kind.NOT_A_MEMBER)) {
+                        throw Node.stillMember(group, status.node());
+                    }
+                    return group;
+                })
+                .thenCompose(this::forceRemoveReplica);
     }
 
     /**

@@ -127,6 +127,19 @@ class GroupDeletionIT {
     }
 
     @Test
+    void aReplicaThatIsErasedBeforeTheActivationLeavesNoTombstone() {
+        nodes.start("n1", "--members", "n1", "-Dmurmuration.feature-level-max=0");
+        nodes.add("n1", 1);
+
+        result(nodes.on("n1").forceRemoveReplica(GROUP));
+
+        nodes.startGroup("n1");
+        assertThat(nodes.sum("n1"))
+                .as("a tombstone would keep it from bootstrapping")
+                .isZero();
+    }
+
+    @Test
     void isDeclinedWhileTheFeatureLevelIsHeldBack() {
         nodes.start("n1", "--members", "n1", "-Dmurmuration.feature-level-max=1");
         nodes.add("n1", 1);

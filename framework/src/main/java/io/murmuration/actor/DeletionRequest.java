@@ -69,8 +69,7 @@ final class DeletionRequest {
                         }
                     });
         } else if (Deadline.due(activatedBy, now)) {
-            end(
-                    new DeclinedException("A group can be deleted once feature level " + FeatureLevel.LINEAGE
+            end(new DeclinedException("A group can be deleted once feature level " + FeatureLevel.LINEAGE
                     + " is active, and this replica does not know it to be."
                     + " See explain() on this node and on the leader."));
         } else {

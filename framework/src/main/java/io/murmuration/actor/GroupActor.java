@@ -135,7 +135,9 @@ final class GroupActor<S> {
         private @Nullable PeerShell peers;
         private Members members = Members.NONE;
         private boolean resuming;
-        private boolean erases;
+        /** The index at which the group was deleted, or 0. */
+        private long deletedAt;
+
         private StoreRecord.@Nullable Erased tombstone;
         private final Outlook outlook = new Outlook(gateway, notices, routes);
 
@@ -159,8 +161,8 @@ final class GroupActor<S> {
         private Behavior<GroupMessage> loaded(StoreMessage.Loaded loaded) {
             recovered = loaded.recovered();
             tombstone = recovered.metadata().erased();
-            if (mode.findsDeleted(recovered)) {
-                return deleted();
+            if (tombstone != null && mode.findsDeleted(recovered)) {
+                return deleted(tombstone.deletedAt());
             }
             String refusal = mode.refusal(settings, recovered);
             if (refusal != null) {
@@ -208,7 +210,7 @@ final class GroupActor<S> {
                             GroupMessage.OtherGroup.class,
                             news -> monitor(each -> each.heardOtherGroup(news.node(), System.nanoTime())))
                     .onMessage(GroupMessage.MustHalt.class, this::mustHalt)
-                    .onMessage(GroupMessage.Deleted.class, news -> deleted())
+                    .onMessage(GroupMessage.Deleted.class, news -> deleted(news.index()))
                     .onMessage(StoreMessage.Failed.class, failed -> fail(failed.why(), failed.cause()))
                     .onMessage(GroupMessage.Stop.class, this::leave)
                     .onSignal(Terminated.class, this::ended)
@@ -404,15 +406,15 @@ final class GroupActor<S> {
         }
 
         /** The other members may not have heard of the commit, and this node will not tell them in its log. */
-        private Behavior<GroupMessage> deleted() {
+        private Behavior<GroupMessage> deleted(long index) {
             UUID id = recovered.group();
             if (id != null) {
                 members.everyone()
                         .map(Peer::node)
                         .filter(node -> !node.equals(settings.node()))
-                        .forEach(node -> send(node, new FoundingRpc.Deleted(id)));
+                        .forEach(node -> send(node, new FoundingRpc.Deleted(id, index)));
             }
-            erases = true;
+            deletedAt = index;
             String why = Deletion.sentence(group.name());
             context.getLog().info("[{}/{}] {}", group.name(), settings.node(), why);
             if (!mode.create()) {
@@ -423,7 +425,8 @@ final class GroupActor<S> {
         }
 
         private Behavior<GroupMessage> erasing() {
-            ActorRef<Void> eraser = ReplicaEraser.spawn(context, group.name(), settings, ReplicaEraser.Reason.DELETED);
+            ActorRef<Void> eraser =
+                    ReplicaEraser.spawn(context, group.name(), settings, new ReplicaEraser.Reason(deletedAt, true));
             return Behaviors.receive(GroupMessage.class)
                     .onMessage(GroupMessage.Stop.class, stop -> {
                         forGood = true;
@@ -518,7 +521,7 @@ final class GroupActor<S> {
 
         /** Its state is not to be trusted: another member's is taken. One that contradicts itself stays down. */
         private Behavior<GroupMessage> reseed(GroupMessage.Reseed asked) {
-            if (erases || pendingHalt != null || recovered.metadata().halt() != null) {
+            if (deletedAt > 0 || pendingHalt != null || recovered.metadata().halt() != null) {
                 return Behaviors.same();
             }
             anew = true;
@@ -550,7 +553,7 @@ final class GroupActor<S> {
         private Behavior<GroupMessage> stopping() {
             if (living.isEmpty()) {
                 timers.cancelAll();
-                if (erases) {
+                if (deletedAt > 0) {
                     return erasing();
                 }
                 if (forGood) {

@@ -80,8 +80,12 @@ interface GroupMessage {
      */
     record MustHalt(Halt halt) implements GroupMessage {}
 
-    /** The deletion of the group is committed. */
-    record Deleted() implements GroupMessage {}
+    /**
+     * The deletion of the group is committed.
+     *
+     * @param index the index of its entry
+     */
+    record Deleted(long index) implements GroupMessage {}
 
     /**
      * The {@link ReplicaEraser} has ended.

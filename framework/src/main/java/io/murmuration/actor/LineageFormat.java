@@ -53,8 +53,11 @@ final class LineageFormat {
                 Format.first(
                         "fd",
                         FoundingRpc.Deleted.class,
-                        (out, message) -> out.uuid(message.group()),
-                        in -> new FoundingRpc.Deleted(in.uuid())),
+                        (out, message) -> {
+                            out.uuid(message.group());
+                            out.number(message.index());
+                        },
+                        in -> new FoundingRpc.Deleted(in.uuid(), in.number())),
                 Format.first(
                         "nd",
                         NodeRpc.IsDeleted.class,
@@ -85,9 +88,9 @@ final class LineageFormat {
                         (out, erased) -> {
                             out.uuid(erased.group());
                             out.uuid(erased.incarnation());
-                            out.flag(erased.deleted());
+                            out.number(erased.deletedAt());
                         },
-                        in -> new StoreRecord.Erased(in.uuid(), in.uuid(), in.flag())));
+                        in -> new StoreRecord.Erased(in.uuid(), in.uuid(), in.number())));
     }
 
     private static void write(Out out, FoundingRpc.Leads message) {

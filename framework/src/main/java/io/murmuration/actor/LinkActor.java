@@ -167,7 +167,9 @@ final class LinkActor {
 
     /** Names are looked up elsewhere, since that may take seconds. */
     private void dial(LinkPort from, NodeRpc.LinkAt at, Peer other) {
-        Executor blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+        Executor blocking = context.getSystem()
+                .dispatchers()
+                .lookup(DispatcherSelector.fromConfig("murmuration.lookup-dispatcher"));
         String host = at.address().substring(0, at.address().lastIndexOf(':')).replaceAll("[\\[\\]]", "");
         var unused = CompletableFuture.runAsync(
                 () -> from.dial(at.address(), new InetSocketAddress(host, at.port()), other.incarnation()), blocking);

@@ -123,6 +123,8 @@ final class LogActor {
                         LogMessage.Describe.class, m -> perform(core.members().describe(m.peer(), context.id(), now())))
                 .onMessage(
                         LogMessage.Described.class, m -> perform(core.members().described(m.from(), m.message())))
+                .onMessage(
+                        LogMessage.DeletedAt.class, m -> perform(core.members().deletedAt(m.index())))
                 .onMessage(LogMessage.OtherGroups.class, this::onOtherGroups)
                 .onMessage(LogMessage.NoteCommit.class, this::onNoteCommit)
                 .onMessage(LogMessage.AskStatus.class, this::onAskStatus)

@@ -132,4 +132,11 @@ sealed interface LogMessage permits LogMessage.Local, Neighbours, SnapshotsMessa
      * @param replyTo is sent {@link GroupMessage.CommitNoted}
      */
     record NoteCommit(ActorRef<GroupMessage> replyTo) implements Local {}
+
+    /**
+     * A member reports the deletion of the group.
+     *
+     * @param index the index of the deletion
+     */
+    record DeletedAt(long index) implements Local {}
 }

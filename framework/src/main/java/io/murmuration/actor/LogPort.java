@@ -185,8 +185,8 @@ final class LogPort implements Port {
     }
 
     @Override
-    public void deleted() {
-        neighbours.group().tell(new GroupMessage.Deleted());
+    public void deleted(Effect.Deleted effect) {
+        neighbours.group().tell(new GroupMessage.Deleted(effect.index()));
     }
 
     /** A replica of another group of this name has spoken. A client is left to find its group anew. */

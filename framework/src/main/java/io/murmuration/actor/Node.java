@@ -111,7 +111,7 @@ public final class Node {
      */
     public CompletionStage<Void> erase(String group, boolean force) {
         GroupSettings settings = GroupSettings.from(system.settings().config());
-        ReplicaEraser.Reason reason = force ? ReplicaEraser.Reason.FORCED : ReplicaEraser.Reason.REMOVED;
+        ReplicaEraser.Reason reason = new ReplicaEraser.Reason(0, force);
         CompletableFuture<Void> erased = new CompletableFuture<>();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         CompletableFuture<Access> refused = new CompletableFuture<>();

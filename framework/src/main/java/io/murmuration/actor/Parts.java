@@ -45,6 +45,10 @@ record Parts(
         StatusPart.@Nullable OfMachine machine,
         @Nullable SnapshotsView snapshots,
         List<Notice> otherGroups) {
+
+    private static final String AWAITS_SNAPSHOT =
+            "This node is behind the leader's log, and serves no linearizable read until it has installed a snapshot.";
+
     /**
      * A replica that does not run.
      *
@@ -164,6 +168,7 @@ record Parts(
         String why = silent != null ? silent : outside != null || election == null ? outside : whyNoLeader(election);
         why = why == null && isWithoutState() ? Explaining.NO_STATE : why;
         why = why == null ? apart() : why;
+        why = why == null && awaitsSnapshot() ? AWAITS_SNAPSHOT : why;
         return why == null || trouble.isEmpty() ? why : why + " " + startedAnew();
     }
 
@@ -185,6 +190,14 @@ record Parts(
     @Nullable
     String apart() {
         return log == null || isWithoutState() ? null : log.apart();
+    }
+
+    private boolean awaitsSnapshot() {
+        SnapshotsView.Coming coming = snapshots == null ? null : snapshots.coming();
+        return coming != null
+                && machine != null
+                && coming.lasts() >= timeoutNanos
+                && machine.applied() < coming.held().id().index();
     }
 
     private boolean isWithoutState() {

@@ -129,8 +129,8 @@ final class PeerShell implements PeerPort {
     }
 
     @Override
-    public void deleted() {
-        group.tell(new GroupMessage.Deleted());
+    public void deleted(long index) {
+        toLog(new LogMessage.DeletedAt(index));
     }
 
     private void toLog(LogMessage message) {

@@ -1,7 +1,11 @@
 package io.murmuration.actor;
 
 import io.murmuration.GroupSettings;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
@@ -25,7 +29,8 @@ import scala.Option;
 
 /**
  * Erases a replica whose Store is not running. It writes a tombstone, which voids all earlier records, and then deletes
- * the snapshots and those records. After a crash in between, another run finishes the job.
+ * those records and the snapshots. After a crash in between, another run finishes the job. A replica that has not
+ * activated feature level 2 gets no tombstone, so that the node can still be rolled back.
  */
 final class ReplicaEraser {
 
@@ -34,15 +39,13 @@ final class ReplicaEraser {
     private final Reason reason;
     private final ActorRef<GroupMessage> parent;
 
-    /** Why a replica is erased. */
-    enum Reason {
-        /** The deletion of its group is committed. */
-        DELETED,
-        /** It is to be removed, unless its journal lists it as a member. */
-        REMOVED,
-        /** It is to be removed, whatever its journal says. */
-        FORCED
-    }
+    /**
+     * Why a replica is erased.
+     *
+     * @param deletedAt the index at which its group was deleted, or 0 if only the replica is removed
+     * @param force whether to erase it although its journal lists it as a member
+     */
+    record Reason(long deletedAt, boolean force) {}
 
     private ReplicaEraser(String group, GroupSettings settings, Reason reason, ActorRef<GroupMessage> parent) {
         this.group = group;
@@ -63,6 +66,18 @@ final class ReplicaEraser {
         return child;
     }
 
+    /** Until its removal is committed, the other members may need this one for a quorum. */
+    static boolean isMember(Recovered journal, Peer self) {
+        Members committed = journal.baseMembers();
+        for (Entry entry : journal.entries()) {
+            if (entry.index() <= journal.commit() && entry.payload() instanceof Payload.MembersSet set) {
+                committed = set.members();
+            }
+        }
+        return journal.metadata().halt() == null
+                && (committed.contains(self) || journal.members().contains(self));
+    }
+
     /** Inner, since its superclass asks for the ids of the plugins while it is being constructed. */
     private final class Writer extends AbstractPersistentActor {
         private final Replay replay = new Replay();
@@ -79,7 +94,7 @@ final class ReplicaEraser {
 
         @Override
         public String snapshotterId() {
-            return tombstone == null ? persistenceId() : persistenceId() + "|" + tombstone.incarnation();
+            return persistenceId() + "|" + (id == null && tombstone != null ? tombstone.incarnation() : incarnation);
         }
 
         @Override
@@ -108,8 +123,8 @@ final class ReplicaEraser {
         @Override
         public Receive createReceive() {
             return receiveBuilder()
-                    .match(DeleteSnapshotsSuccess.class, done -> deleteRecords())
-                    .match(DeleteMessagesSuccess.class, done -> end(null))
+                    .match(DeleteMessagesSuccess.class, done -> deleteSnapshots(SnapshotSelectionCriteria.latest()))
+                    .match(DeleteSnapshotsSuccess.class, done -> end(null))
                     .match(DeleteSnapshotsFailure.class, failed -> end(failed.cause()))
                     .match(DeleteMessagesFailure.class, failed -> end(failed.cause()))
                     .build();
@@ -140,37 +155,36 @@ final class ReplicaEraser {
         }
 
         private void erase() {
-            if (id != null && incarnation != null) {
-                RuntimeException refusal = reason == Reason.REMOVED ? refusal(incarnation) : null;
-                if (refusal != null) {
-                    end(refusal);
-                    return;
+            if (id == null || incarnation == null) {
+                if (tombstone == null) {
+                    end(null);
+                } else {
+                    deleteMessages(tombstoneAt - 1);
                 }
-                persist(new StoreRecord.Erased(id, incarnation, reason == Reason.DELETED), written -> {
-                    tombstone = written;
-                    tombstoneAt = lastSequenceNr();
-                    deleteSnapshots(SnapshotSelectionCriteria.latest());
-                });
-            } else if (tombstone != null) {
-                deleteSnapshots(SnapshotSelectionCriteria.latest());
+                return;
+            }
+            Recovered journal = recovered();
+            if (!reason.force() && (journal == null || isMember(journal, new Peer(settings.node(), incarnation)))) {
+                end(journal == null ? corrupt : Node.stillMember(group, settings.node()));
+            } else if (reason.deletedAt() == 0
+                    && journal != null
+                    && journal.members().featureLevel() < FeatureLevel.LINEAGE) {
+                deleteMessages(lastSequenceNr());
             } else {
-                end(null);
+                persist(
+                        new StoreRecord.Erased(id, incarnation, reason.deletedAt()),
+                        written -> deleteMessages(lastSequenceNr() - 1));
             }
         }
 
-        private @Nullable RuntimeException refusal(UUID own) {
+        /** Null if the records contradict each other. */
+        private @Nullable Recovered recovered() {
             try {
-                Recovered journal = replay.result();
-                boolean member =
-                        journal.metadata().halt() == null && journal.members().contains(new Peer(settings.node(), own));
-                return corrupt != null ? corrupt : member ? Node.stillMember(group, settings.node()) : null;
+                return corrupt == null ? replay.result() : null;
             } catch (InvariantViolation e) {
-                return e;
+                corrupt = e;
+                return null;
             }
-        }
-
-        private void deleteRecords() {
-            deleteMessages(tombstoneAt - 1);
         }
 
         @Override

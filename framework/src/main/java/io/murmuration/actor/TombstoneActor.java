@@ -71,7 +71,7 @@ final class TombstoneActor {
                 ? new Wire(
                         tombstone.group(),
                         new Peer(node, tombstone.incarnation()),
-                        new FoundingRpc.Deleted(tombstone.group()))
+                        new FoundingRpc.Deleted(tombstone.group(), tombstone.deletedAt()))
                 : null;
     }
 

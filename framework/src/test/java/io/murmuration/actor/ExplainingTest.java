@@ -328,6 +328,7 @@ class ExplainingTest {
 
         situation.runs(T.dividedBy(2));
         String pulls = pulled(situation, transfer);
+        assertThat(situation.parts().status().why()).contains("until it has installed a snapshot");
         situation.runs(T.multipliedBy(3));
         String stands = pulled(situation, transfer);
         transfer.passes(3);

@@ -158,7 +158,11 @@ final class Situation {
     }
 
     Explanation explained() {
-        return Explaining.explain(new Parts(
+        return Explaining.explain(parts());
+    }
+
+    Parts parts() {
+        return new Parts(
                 "bank",
                 "id",
                 "n1",
@@ -170,7 +174,7 @@ final class Situation {
                 logs.get("n1").view(now),
                 new StatusPart.OfMachine(applied, 0, hasState, false),
                 snapshots,
-                List.of()));
+                List.of());
     }
 
     List<String> sentences(Finding.Kind kind) {

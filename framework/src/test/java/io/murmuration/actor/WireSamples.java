@@ -122,7 +122,7 @@ final class WireSamples {
         bodies.put("LineageWanted", new LogRpc.LineageWanted(3, 9));
         bodies.put("Leads", new FoundingRpc.Leads(GROUP, THREE, last, LINEAGE));
         bodies.put("Forked", new FoundingRpc.Forked(FORK, last, -7));
-        bodies.put("Deleted", new FoundingRpc.Deleted(GROUP));
+        bodies.put("Deleted", new FoundingRpc.Deleted(GROUP, 18));
         bodies.put("IsDeleted", new NodeRpc.IsDeleted("bank"));
         bodies.put("Control to delete", new ClientRpc.Control(LIFE, 13, new Order.DeleteGroup(), 1, null));
         bodies.put("ConfirmLevel", new LogRpc.ConfirmLevel(3, 2));
@@ -250,7 +250,7 @@ final class WireSamples {
         records.put("HaltSet after a fork", new StoreRecord.HaltSet(FORK));
         records.put("HaltSet of a duplicate", new StoreRecord.HaltSet(new Halt.Duplicate(GROUP, THREE)));
         records.put("HaltSet lifted", new StoreRecord.HaltSet(null));
-        records.put("Erased", new StoreRecord.Erased(GROUP, N1.incarnation(), true));
+        records.put("Erased", new StoreRecord.Erased(GROUP, N1.incarnation(), 18));
         records.put("EntriesAppended with a deletion", new StoreRecord.EntriesAppended(List.of(deletion())));
         return records;
     }

@@ -137,7 +137,7 @@ public final class HaltedReplica {
         }
         Map<String, FoundingRpc.Forked> all = new TreeMap<>(reports);
         all.put(self.node(), report((Halt.Fork) halt));
-        return Sentences.fork(self.node(), (Halt.Fork) halt, all, continuedBy, token());
+        return Sentences.fork(self.node(), (Halt.Fork) halt, all, continuedBy, members.votes(self) ? token() : null);
     }
 
     /**
@@ -159,9 +159,7 @@ public final class HaltedReplica {
      * @param rpc the message
      */
     public void on(Peer from, @Nullable UUID theirs, FoundingRpc rpc) {
-        if (rpc instanceof FoundingRpc.Deleted deleted && deleted.group().equals(group)) {
-            port.deleted();
-        } else if (group.equals(theirs) && halt instanceof Halt.Fork own) {
+        if (group.equals(theirs) && halt instanceof Halt.Fork own) {
             if (rpc instanceof FoundingRpc.Leads) {
                 continuedBy = from.node();
             } else if (rpc instanceof FoundingRpc.Forked forked

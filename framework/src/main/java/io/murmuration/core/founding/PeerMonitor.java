@@ -131,8 +131,9 @@ public final class PeerMonitor {
      */
     public void on(Peer from, @Nullable UUID theirs, FoundingRpc rpc, long now) {
         if (rpc instanceof FoundingRpc.Deleted deleted) {
-            if (deleted.group().equals(group)) {
-                port.deleted();
+            // Both branches of a fork have this id, and the one that was given up may be deleted.
+            if (deleted.group().equals(group) && members.contains(from)) {
+                port.deleted(deleted.index());
             }
         } else if (theirs != null && !theirs.equals(group)) {
             fromOtherGroup(from, rpc, now);
@@ -195,8 +196,9 @@ public final class PeerMonitor {
     private void fromOwnGroup(Peer from, FoundingRpc rpc) {
         if (rpc instanceof FoundingRpc.Leads leads) {
             port.described(from, leads);
-        } else if (rpc instanceof FoundingRpc.Forked forked && members.votes(from)) {
-            // A learner's or a former member's history cannot become this group's, so it halts nobody else.
+        } else if (rpc instanceof FoundingRpc.Forked forked && members.votes(from) && members.contains(self)) {
+            // A learner's or a former member's history cannot become this group's, so it halts nobody else. A node
+            // that is being added replays old configurations, in which the sender may still vote.
             port.halt(forked.fork());
         } else if (rpc instanceof FoundingRpc.Knows known && !hasLeader) {
             known.members().votingNodes().stream()

@@ -53,6 +53,10 @@ public interface PeerPort {
      */
     void halt(Halt halt);
 
-    /** Stops and erases the replica, because the deletion of its group is committed. */
-    void deleted();
+    /**
+     * Passes to the own Log that a member has reported the deletion of the group.
+     *
+     * @param index the index of the deletion
+     */
+    void deleted(long index);
 }

@@ -81,7 +81,7 @@ final class Sentences {
             Halt.Fork fork,
             Map<String, FoundingRpc.Forked> reports,
             @Nullable String continuedBy,
-            String token) {
+            @Nullable String token) {
         long to =
                 reports.values().stream().mapToLong(each -> each.last().index()).reduce(fork.from(), Math::max);
         String logs = reports.entrySet().stream()
@@ -90,8 +90,10 @@ final class Sentences {
         String remedy = continuedBy != null
                 ? continuedBy
                         + " continues the group without this node. Remove this replica's data, and add the node again."
-                : "To keep the history of " + self + ", restart it with murmuration.keep-history = " + token
-                        + ", remove the data of the other replicas, and add them again.";
+                : token == null
+                        ? "This node does not vote. Choose a voter's history; then remove this replica's data, and add it again."
+                        : "To keep the history of " + self + ", restart it with murmuration.keep-history = " + token
+                                + ", remove the data of the other replicas, and add them again.";
         return String.format(
                 Locale.ROOT,
                 "The log has forked: members hold different histories from index %,d to %,d, as after a node is"

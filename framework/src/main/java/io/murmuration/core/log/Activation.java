@@ -51,6 +51,10 @@ final class Activation {
 
     void announced(Peer peer, int level, long now) {
         announced.put(peer, level);
+        if (!confirmed.containsKey(peer)) {
+            // It may have missed the current round, and will not announce again while the group is quiescent.
+            incompleteRounds = 0;
+        }
         blockedAt = NOT_BLOCKED;
         step(now);
     }

@@ -343,11 +343,15 @@ public sealed interface Effect {
         }
     }
 
-    /** The deletion of the group is committed. */
-    record Deleted() implements Effect {
+    /**
+     * The deletion of the group is committed.
+     *
+     * @param index the index of its entry
+     */
+    record Deleted(long index) implements Effect {
         @Override
         public void to(Port port) {
-            port.deleted();
+            port.deleted(this);
         }
     }
 }

@@ -111,7 +111,7 @@ final class LogState {
     /** Ends the replica if the deletion of its group is committed. */
     void reportIfDeleted() {
         if (members().deleted() && membersAt(commit).deleted()) {
-            emit(new Effect.Deleted());
+            emit(new Effect.Deleted(membersIndex()));
         }
     }
 

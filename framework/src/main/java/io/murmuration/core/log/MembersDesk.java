@@ -118,7 +118,7 @@ public final class MembersDesk {
      * @param from that leader
      * @param message what it has committed
      * @return what to do
-     * @throws ForkDetected if that contradicts what is committed here
+     * @throws io.murmuration.core.model.ForkDetected if that contradicts what is committed here
      */
     public List<Effect> described(Peer from, FoundingRpc.Leads message) {
         state.forks().compare(from, message.lineage(), message.commit());
@@ -130,6 +130,20 @@ public final class MembersDesk {
                 state.emit(new Effect.Warn(removed(from.node())));
             }
             removedSays = from.node();
+        }
+        return state.takeEffects();
+    }
+
+    /**
+     * A member reports the deletion of the group. If another entry is committed at that index here, the member was
+     * restored from a copy, and has deleted only its own branch.
+     *
+     * @param index the index of the deletion
+     * @return what to do
+     */
+    public List<Effect> deletedAt(long index) {
+        if (index > state.commit()) {
+            state.emit(new Effect.Deleted(index));
         }
         return state.takeEffects();
     }

@@ -155,6 +155,10 @@ public interface Port {
      */
     default void describe(Effect.Describe effect) {}
 
-    /** Has the replica stopped and erased. */
-    default void deleted() {}
+    /**
+     * Has the replica stopped and erased.
+     *
+     * @param effect where the group was deleted
+     */
+    default void deleted(Effect.Deleted effect) {}
 }

@@ -65,6 +65,7 @@ public sealed interface FoundingRpc extends Rpc {
      * The deletion of a group is committed.
      *
      * @param group the group's id
+     * @param index the index of the entry that deleted it
      */
-    record Deleted(UUID group) implements FoundingRpc {}
+    record Deleted(UUID group, long index) implements FoundingRpc {}
 }

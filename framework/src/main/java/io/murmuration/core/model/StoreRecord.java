@@ -120,7 +120,12 @@ public sealed interface StoreRecord {
      *
      * @param group the id of the group that the replica belonged to
      * @param incarnation the replica's incarnation
-     * @param deleted true if the group was deleted, false if only this replica was removed
+     * @param deletedAt the index of the entry that deleted the group, or 0 if only this replica was removed
      */
-    record Erased(UUID group, UUID incarnation, boolean deleted) implements StoreRecord {}
+    record Erased(UUID group, UUID incarnation, long deletedAt) implements StoreRecord {
+        /** {@return whether the whole group was deleted} */
+        public boolean deleted() {
+            return deletedAt > 0;
+        }
+    }
 }

@@ -62,7 +62,7 @@ class PeerMonitorTest {
         }
 
         @Override
-        public void deleted() {
+        public void deleted(long index) {
             effects.add("deleted");
         }
     };
@@ -140,12 +140,22 @@ class PeerMonitorTest {
     }
 
     @Test
-    void theTombstoneOfAnotherGroupDeletesNothing() {
+    void aNodeThatReplaysOldConfigurationsIgnoresTheirVoters() {
+        PeerMonitor joining = monitor(members("n2", "n3"), members("n2", "n3"));
+
+        joining.on(peer("n2"), OWN, new FoundingRpc.Forked(FORK, new EntryId(7, 2), 5), 0);
+
+        assertThat(effects).isEmpty();
+    }
+
+    @Test
+    void onlyAMembersTombstoneOfThisGroupCounts() {
         PeerMonitor monitor = monitor(members("n1", "n2"), members("n1", "n2"));
 
-        monitor.on(peer("n2"), OTHER, new FoundingRpc.Deleted(OTHER), 0);
+        monitor.on(peer("n2"), OTHER, new FoundingRpc.Deleted(OTHER, 20), 0);
+        monitor.on(peer("n3"), OWN, new FoundingRpc.Deleted(OWN, 20), 0);
         assertThat(effects).isEmpty();
-        monitor.on(peer("n2"), OWN, new FoundingRpc.Deleted(OWN), 0);
+        monitor.on(peer("n2"), OWN, new FoundingRpc.Deleted(OWN, 20), 0);
         assertThat(effects).containsExactly("deleted");
     }
 
@@ -158,7 +168,7 @@ class PeerMonitorTest {
 
         assertThat(effects).containsExactly("n9 AreYouEmpty", "n2 AreYouEmpty", "n2 IsDeleted", "n4 AreYouEmpty");
         monitor.leaderKnown(true, 2 * T);
-        for (int tick = 2; tick <= 5; tick++) {
+        for (long tick = 2; tick <= 5; tick++) {
             monitor.tick(List.of(), tick * 2 * T);
         }
         assertThat(monitor.needsTicks()).isFalse();

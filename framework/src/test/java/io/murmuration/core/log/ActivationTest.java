@@ -113,6 +113,22 @@ class ActivationTest {
     }
 
     @Test
+    void asksAMemberThatReturnsDuringTheLastRound() {
+        ReplicatedLog log = leader(THREE, 1);
+        announce(log, "a", UPGRADED, 0);
+        announce(log, "b", UPGRADED, 0);
+        long last = Activation.ROUNDS_MAX;
+        for (long round = 2; round <= last; round++) {
+            log.wake((round - 1) * T);
+            confirm(log, "a", round, 1, (round - 1) * T);
+        }
+
+        announce(log, "b", UPGRADED, last * T - 1);
+
+        assertThat(sent(log.wake(last * T), "b", ConfirmLevel.class)).hasSize(1);
+    }
+
+    @Test
     void activatesAloneAtOnce() {
         assertThat(level(leader(Logs.members("l"), 1))).isOne();
         assertThat(level(leader(Logs.members("l"), 0))).isZero();

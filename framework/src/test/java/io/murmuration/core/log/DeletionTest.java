@@ -32,9 +32,9 @@ class DeletionTest {
         List<Effect> committed = log.receive(peer("f"), new LogRpc.Matched(1, 2, 2), 0);
 
         assertThat(log.last().index()).isEqualTo(2);
-        assertThat(ordered).doesNotContain(new Effect.Deleted());
-        assertThat(durable).doesNotContain(new Effect.Deleted());
-        assertThat(committed).contains(new Effect.Deleted());
+        assertThat(ordered).doesNotContain(new Effect.Deleted(2));
+        assertThat(durable).doesNotContain(new Effect.Deleted(2));
+        assertThat(committed).contains(new Effect.Deleted(2));
     }
 
     @Test
@@ -42,9 +42,17 @@ class DeletionTest {
         List<Entry> entries = List.of(new Entry(id(1, 1), 0, new Payload.MembersSet(ActivatedLogs.THREE.asDeleted())));
 
         assertThat(ActivatedLogs.restarted("f", 1, EntryId.NONE, entries, 0).fence(1, 2, 0))
-                .doesNotContain(new Effect.Deleted());
+                .doesNotContain(new Effect.Deleted(1));
         assertThat(ActivatedLogs.restarted("f", 1, EntryId.NONE, entries, 1).fence(1, 2, 0))
-                .contains(new Effect.Deleted());
+                .contains(new Effect.Deleted(1));
+    }
+
+    @Test
+    void aDeletionOnAnotherBranchErasesNothing() {
+        ReplicatedLog log = ActivatedLogs.restarted("f", 1, EntryId.NONE, Logs.entries(1, 1, 1, 1), 3);
+
+        assertThat(log.members().deletedAt(3)).isEmpty();
+        assertThat(log.members().deletedAt(4)).containsExactly(new Effect.Deleted(4));
     }
 
     @Test

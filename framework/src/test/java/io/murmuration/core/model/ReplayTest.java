@@ -328,7 +328,7 @@ class ReplayTest {
 
     @Test
     void aTombstoneVoidsAllBeforeIt() {
-        StoreRecord.Erased tombstone = new StoreRecord.Erased(GROUP, SELF, true);
+        StoreRecord.Erased tombstone = new StoreRecord.Erased(GROUP, SELF, 4);
 
         Recovered recovered = replayed(
                 new StoreRecord.Prepared(SELF),

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,7 @@ final class HistoryChecker implements Witness {
     private final Map<Entry, @Nullable Entry> parents = new HashMap<>();
 
     private final Set<Long> termsLed = new HashSet<>();
-    private final Map<String, TreeMap<Long, Entry>> applied = new HashMap<>();
+    private final Map<String, Map<Long, Entry>> applied = new HashMap<>();
 
     /** By node: the last entry that its current disk notes as committed. */
     private final Map<String, Entry> noted = new HashMap<>();
@@ -181,7 +180,7 @@ final class HistoryChecker implements Witness {
         return later != null && !later.equals(earlier);
     }
 
-    private TreeMap<Long, Entry> appliedBy(SimNode node) {
-        return applied.computeIfAbsent(node.name(), any -> new TreeMap<>());
+    private Map<Long, Entry> appliedBy(SimNode node) {
+        return applied.computeIfAbsent(node.name(), any -> new HashMap<>());
     }
 }

@@ -114,6 +114,7 @@ final class Incident {
     }
 
     private void keepHistoryOf(SimNode chosen) {
+        boolean oneByOne = random.nextBoolean();
         String token = Objects.requireNonNull(chosen.halted()).token();
         world.trace("the history of " + chosen.name() + " is kept");
         stop(chosen);
@@ -121,7 +122,19 @@ final class Incident {
         start(chosen);
         await(chosen::leads, "the chosen replica does not lead");
         work();
-        voters.stream().filter(node -> node != chosen).forEach(node -> wipe(node, names(voters), false));
+        for (SimNode node : voters) {
+            if (node != chosen) {
+                wipe(node, names(voters), false);
+                // One at a time, the others are still halted while this one replays the log.
+                if (oneByOne) {
+                    repeat(
+                            new Order.AddMembers(List.of(node.name())),
+                            () -> members().voters().contains(node.self())
+                                    && !members().joint(),
+                            node.name() + " is not added again");
+                }
+            }
+        }
         repeat(new Order.SetMembers(names(voters)), this::isWhole, "the group is not whole after the remedy");
     }
 

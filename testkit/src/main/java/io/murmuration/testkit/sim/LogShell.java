@@ -14,6 +14,7 @@ import io.murmuration.core.log.Port;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.snapshot.Effect.Compact;
@@ -71,6 +72,8 @@ final class LogShell implements Port {
             perform(core.members().met(m.peer(), moment(now)));
         } else if (message instanceof Message.Describe m) {
             perform(core.members().describe(m.peer(), m.group(), now));
+        } else if (message instanceof FoundingRpc.Deleted m) {
+            perform(core.members().deletedAt(m.index()));
         } else if (message instanceof Message.Described m) {
             perform(core.members().described(m.from(), m.leads()));
         } else if (message instanceof Pulled m) {
@@ -245,7 +248,7 @@ final class LogShell implements Port {
     }
 
     @Override
-    public void deleted() {
-        node.post(Actor.LOG, Actor.GROUP, new Effect.Deleted());
+    public void deleted(Effect.Deleted effect) {
+        node.post(Actor.LOG, Actor.GROUP, effect);
     }
 }

@@ -111,7 +111,7 @@ final class PeersShell implements PeerPort {
     }
 
     @Override
-    public void deleted() {
-        end = node::erase;
+    public void deleted(long index) {
+        node.post(Actor.GROUP, Actor.LOG, new FoundingRpc.Deleted(group, index));
     }
 }

@@ -49,7 +49,7 @@ final class SimNode {
     /** Why the next replica of this process must halt or be erased. */
     private @Nullable Halt pendingHalt;
 
-    private boolean pendingErase;
+    private long deletedAt;
 
     /**
      * What an operator has configured.
@@ -96,7 +96,7 @@ final class SimNode {
         forget();
         gateway = null;
         pendingHalt = null;
-        pendingErase = false;
+        deletedAt = 0;
         disk.crash(kept);
         if (ended != null) {
             ended.open().forEach(call -> end(call, SimCall.Status.UNKNOWN, 0, "the process died"));
@@ -138,9 +138,9 @@ final class SimNode {
     }
 
     /** The replica restarts to write its tombstone. */
-    void erase() {
+    void erase(long index) {
         world.witness().deleted(this);
-        pendingErase = true;
+        deletedAt = index;
         stopReplica("The group was deleted.");
     }
 
@@ -153,8 +153,9 @@ final class SimNode {
         pendingHalt = null;
     }
 
-    boolean pendingErase() {
-        return pendingErase;
+    /** The index at which the group was deleted, if this process is to erase the replica; else 0. */
+    long deletedAt() {
+        return deletedAt;
     }
 
     Startup startup() {

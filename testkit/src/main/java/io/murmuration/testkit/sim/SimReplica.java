@@ -108,8 +108,8 @@ final class SimReplica implements Founding.Port {
             return;
         }
         UUID known = begin.recovered().group();
-        if (node.pendingErase() && known != null) {
-            writeAndRestart(List.of(new StoreRecord.Erased(known, self.incarnation(), true)));
+        if (node.deletedAt() > 0 && known != null) {
+            writeAndRestart(List.of(new StoreRecord.Erased(known, self.incarnation(), node.deletedAt())));
             return;
         }
         adopting = !begin.records().isEmpty();
@@ -203,8 +203,8 @@ final class SimReplica implements Founding.Port {
         } else if (message instanceof Message.LeaderKnown news) {
             shell(peers).monitor().leaderKnown(news.known(), node.nanos());
             keepTicking();
-        } else if (message instanceof Effect.Deleted) {
-            node.erase();
+        } else if (message instanceof Effect.Deleted deleted) {
+            node.erase(deleted.index());
         } else if (message instanceof Effect.Identify asked) {
             perform(founding.identify(asked.node()));
         } else if (message instanceof Effect.Invite asked) {
@@ -267,7 +267,11 @@ final class SimReplica implements Founding.Port {
                 && message instanceof Message.Wire wire
                 && wire.body() instanceof NodeRpc.IsDeleted
                 && tombstone.group().equals(wire.group())) {
-            send(wire.from().node(), new FoundingRpc.Deleted(tombstone.group()));
+            Message.Wire answer = new Message.Wire(
+                    tombstone.group(),
+                    new Peer(node.name(), tombstone.incarnation()),
+                    new FoundingRpc.Deleted(tombstone.group(), tombstone.deletedAt()));
+            node.world().transmit(node, Actor.GROUP, wire.from().node(), Actor.GROUP, answer);
         }
     }
 

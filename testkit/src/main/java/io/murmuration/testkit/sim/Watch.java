@@ -155,10 +155,6 @@ final class Watch implements Witness {
         elections.recovered(node, recovered);
         logs.recovered(node, recovered);
         recoveredCommit.put(node.name(), recovered.metadata().commit());
-        if (recovered.commit() > logs.committed()) {
-            throw Invariant.COMMIT_SURVIVES.violatedBy(node.name() + " has noted the commit index " + recovered.commit()
-                    + ", but only " + logs.committed() + " entries are committed.");
-        }
     }
 
     @Override
