@@ -150,7 +150,7 @@ Moved(n, fence) ==
 
 IsAsked(t, n) == \E r \in asked : r.term = t /\ r.from = n
 
-(* F1: the term is durable before its fence.  F3: so is a candidacy, and each request has a fence of its own [C3]. *)
+(* F1: the term is durable before its fence.  F3: so is a candidacy, and each request has a fence of its own.      *)
 SendFence(n, for) ==
     LET e == election[n]
         fence == Fence(e.term, for)
@@ -257,7 +257,7 @@ Receive(n, t, first, last) ==
     /\ [term |-> t, node |-> n] \notin won
     /\ previous <= Len(l.entries) /\ TermAt(l.entries, previous) = TermAt(led[t], previous)
     /\ IF lacking = {}
-       THEN /\ last <= l.durable    \* else the reply waits [A3]: the message comes again
+       THEN /\ last <= l.durable    \* else the reply waits: the message comes again
             /\ log' = [log EXCEPT ![n].fence = t]
             /\ acked' = ack(last)
             /\ UNCHANGED toElection

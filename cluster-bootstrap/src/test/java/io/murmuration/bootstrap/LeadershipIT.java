@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class LeadershipIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final Duration T = Duration.ofMillis(500);
-    /** Protocol rule Election 8: 4 T. */
+    /** 4 T. */
     private static final Duration STALL = T.multipliedBy(4);
 
     /** For the ordered tests. The one with a stall is first: a recent transfer would delay the reaction to it. */

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * The replica's one persistent actor: the only writer of its journal (protocol, Store). Records are written in the
+ * The replica's one persistent actor: the only writer of its journal. Records are written in the
  * order in which they were handed over, whoever hands them over; {@link StoreMessage.Written} leaves only after the
  * journal has said that the write is durable.
  *
@@ -161,7 +161,7 @@ final class StoreActor {
             return settings.snapshotPlugin();
         }
 
-        /** Snapshots of the state belong to another actor; this one starts from records alone (protocol, Store 6). */
+        /** Snapshots of the state belong to another actor; this one starts from records alone. */
         @Override
         public Recovery recovery() {
             return Recovery.create(SnapshotSelectionCriteria.none());

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Replies are compared between nodes by bytes that no order of iteration changes [B10]. */
+/** Replies are compared between nodes by bytes that no order of iteration changes. */
 class CodecCanonicalTest {
     enum Kind {
         FIRST,

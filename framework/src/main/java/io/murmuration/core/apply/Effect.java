@@ -139,7 +139,7 @@ public sealed interface Effect {
     }
 
     /**
-     * The Machines of all other members are told what this one's outcomes hash to (protocol, Machine 7).
+     * The Machines of all other members are told what this one's outcomes hash to.
      *
      * @param hash what they hash to, and where
      * @param members the members in force there

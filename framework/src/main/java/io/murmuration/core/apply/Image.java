@@ -18,7 +18,7 @@ import java.util.UUID;
  * table of sessions and a reference to the state, so that folding goes on while it is encoded elsewhere.
  *
  * @param last the last entry that is included
- * @param members the members in force there [C2]
+ * @param members the members in force there
  * @param time the time that the log tells there
  * @param shape under which {@code chain} was made ({@link Codec#replyShape}); 0 if under none or under several
  * @param chain what the outcomes up to there hash to, since the epoch of that index began

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The time that the log tells, which is the same on every node and at every replay (protocol, Machine 4). It never runs
- * backwards, whatever the leaders' clocks do, and its {@code elapsed} part neither jumps [B9] nor stands still: what
+ * The time that the log tells, which is the same on every node and at every replay. It never runs
+ * backwards, whatever the leaders' clocks do, and its {@code elapsed} part neither jumps nor stands still: what
  * expires by it would never do so behind a clock that was an hour ahead and was set right.
  *
  * @param millis the highest stamp so far, milliseconds since 1970; 0 before the first entry

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Folds committed entries into the state (§5.3, §8); mutable. The one owner of lastApplied, state and sessions. "If a
  * server has applied a log entry at a given index to its state machine, no other server will ever apply a different log
  * entry for the same index" (figure 3): it applies strictly index by index, and what it holds at an index is the same
- * on every node. It has that compared, and stops where it is not so [B10].
+ * on every node. It has that compared, and stops where it is not so.
  *
  * <p>It folds in slices, so that a pulse or a read is answered in between. What waits is bounded by Log, which is never
  * more than a window of bytes ahead of what was applied. Deterministic but for the user's fold and codec; one thread at

@@ -5,7 +5,7 @@ import io.murmuration.core.model.EntryId;
 import java.util.zip.CRC32C;
 
 /**
- * A hash over what was applied, each value chained to the one before (protocol, Machine 7); mutable, on the hot path.
+ * A hash over what was applied, each value chained to the one before; mutable, on the hot path.
  * Equal at an index on all nodes of one shape as long as they fold alike. It finds mistakes, not malice: 64 bits mixed
  * fast, a CRC32C for bytes, nothing cryptographic.
  *

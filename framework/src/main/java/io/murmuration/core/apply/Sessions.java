@@ -31,13 +31,13 @@ public final class Sessions {
     /** The most sessions that are open at a time. */
     public static final int SESSIONS_MAX = 10_000;
 
-    /** How far a session's highest serial may be ahead of its lowest unanswered one [B8]. The Gateway keeps to it. */
+    /** How far a session's highest serial may be ahead of its lowest unanswered one. The Gateway keeps to it. */
     public static final int WINDOW = 1_024;
 
     /** The most bytes of remembered replies, over all sessions. */
     public static final long BYTES_MAX = 256L << 20;
 
-    /** A session that was idle for longer, by {@link LogTime#elapsedMillis}, is dropped [B9]. */
+    /** A session that was idle for longer, by {@link LogTime#elapsedMillis}, is dropped. */
     public static final Duration IDLE_MAX = ClientRpc.SESSION_IDLE_MAX;
 
     private final Bounds bounds;

@@ -1,7 +1,7 @@
 package io.murmuration.core.apply;
 
 /**
- * When a snapshot is taken (protocol, Machine 6); mutable. By bytes of log since the last one, or on request, and never
+ * When a snapshot is taken; mutable. By bytes of log since the last one, or on request, and never
  * two at a time.
  */
 final class Taking {

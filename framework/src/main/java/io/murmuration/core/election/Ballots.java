@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's ballot: decided in memory at once, told to others only when it is durable [C4]. Mutable.
+ * This node's ballot: decided in memory at once, told to others only when it is durable. Mutable.
  *
  * <p>Guarantees that ballots only move forward, that term and vote are one record, and that no answer of a term leaves
  * before that term (for a granted vote: that vote) is on disk (figure 2: "updated on stable storage before

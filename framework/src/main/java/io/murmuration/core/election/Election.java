@@ -324,7 +324,7 @@ public final class Election {
         if (draining || !Times.reached(roles.deadline(), now)) {
             return;
         }
-        // Rule 1: after a pause, what proves that the leader or a majority is alive may wait in the mailbox.
+        // After a pause, what proves that the leader or a majority is alive may wait in the mailbox.
         if (!drained && Times.missed(roles.deadline(), now, slack)) {
             draining = true;
             desk.emit(new Effect.Drain());

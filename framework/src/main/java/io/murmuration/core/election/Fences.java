@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * The fences that were asked of Log and not yet answered. Mutable.
  *
  * <p>Each vote, pre-vote and campaign is an attempt of its own and decides on the position in its own {@code Fenced},
- * also within a term [C3]. An attempt of the current term goes to Log once that term is durable (F1); attempts of lower
+ * also within a term. An attempt of the current term goes to Log once that term is durable (F1); attempts of lower
  * terms are overtaken, so that terms at Log only rise.
  */
 final class Fences {

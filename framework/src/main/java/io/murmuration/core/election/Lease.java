@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
  *
  * <p>Whoever answers a heartbeat votes for nobody else for T after it came, and it came after it was sent. So the lease
  * runs from the <em>sending</em> of the latest round that a majority has answered, T less what clocks may drift. It is
- * void when the members change, until a round that started afterwards is confirmed [B4]; and there is none for the rest
- * of the term once this node has told somebody to campaign, since such a candidate is voted for at once [B3]. Before
+ * void when the members change, until a round that started afterwards is confirmed; and there is none for the rest
+ * of the term once this node has told somebody to campaign, since such a candidate is voted for at once. Before
  * the first commit of the term Log asks for no read to be confirmed, so it needs no rule here.
  */
 final class Lease {

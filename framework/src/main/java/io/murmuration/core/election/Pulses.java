@@ -3,7 +3,7 @@ package io.murmuration.core.election;
 import io.murmuration.core.model.EntryId;
 
 /**
- * Whether this node's own Log, disk and Machine get on, and what they said last (protocol rule Election 8). Mutable.
+ * Whether this node's own Log, disk and Machine get on, and what they said last. Mutable.
  * What is kept here goes into heartbeat replies and decides who should rather lead: no vote is decided on it.
  *
  * <p>A stall is a pulse that is unanswered for {@link #STALL_TIMEOUTS} T, or something that waits for so long while

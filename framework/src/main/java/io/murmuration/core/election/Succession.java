@@ -10,7 +10,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is to lead after this leader, and when (thesis 3.10, protocol rules Election 7 and 8). Mutable, one for each
+ * Who is to lead after this leader, and when (thesis 3.10). Mutable, one for each
  * leadership.
  *
  * <p>Log brings the successor level first, so that nothing is lost, unless it is Log or its disk that hangs. Then, and
@@ -130,7 +130,7 @@ final class Succession {
                 .ifPresentOrElse(best -> choose(best, now), () -> desk.emit(new Effect.Relieved()));
     }
 
-    /** Log, its disk, or the way to the others hangs: the successor campaigns as it is [B11], [C10]. */
+    /** Log, its disk, or the way to the others hangs: the successor campaigns as it is. */
     private boolean resignsUnlevelled(Collection<Standing> heard, long now) {
         boolean log = desk.pulses.logHangs(now);
         boolean disk = desk.pulses.diskHangs(now);

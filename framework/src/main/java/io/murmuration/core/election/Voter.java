@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * What others ask of this node: pre-votes (thesis 9.6) and votes (§5.2, §5.4.1). Mutable through its desk only. A
- * request is judged by its term alone, whoever sends it [A7]; candidates and pre-candidates grant like followers.
+ * request is judged by its term alone, whoever sends it; candidates and pre-candidates grant like followers.
  *
  * <p>A request is judged twice: when it comes (what can be refused then is refused and changes nothing), and, behind
  * its own fence, when Log has told its position. What happened in between counts: a leader heard, a vote given, a term
@@ -75,7 +75,7 @@ final class Voter {
 
     /**
      * Log has told its position behind the fence of the request's term: decide, and change the ballot in memory at
-     * once; the reply waits for the disk [C4].
+     * once; the reply waits for the disk.
      *
      * @return whether the vote was granted
      */
@@ -97,7 +97,7 @@ final class Voter {
 
     /**
      * Rule 10: a voter that was restarted has forgotten what it promised to the last leader's lease, so it keeps silent
-     * for one election time-out [B7]. Who is the only voter by members that are not committed has made that promise
+     * for one election time-out. Who is the only voter by members that are not committed has made that promise
      * too.
      */
     boolean inGrace(long now) {

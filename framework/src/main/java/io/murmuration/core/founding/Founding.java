@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How one node comes to belong to a group (mutable). A group is founded once: the first-named founder waits until every
  * founder has said, with a durable incarnation, that it is empty, then names them all in one record. A node that finds
- * itself named under another incarnation has lost its disk and never takes part under the old one [A5].
+ * itself named under another incarnation has lost its disk and never takes part under the old one.
  */
 public final class Founding {
     /** What the shell must do, in order. */

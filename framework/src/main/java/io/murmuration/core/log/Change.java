@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * it stands is read from the log: a successor finishes what is joint, and a repeated order goes on from the rest.
  *
  * <p>The way of a change: the incarnations of those who join are learned; they become learners; they catch up; joint
- * members; the final members; a leader whom these do not name stops leading once they are committed [C1].
+ * members; the final members; a leader whom these do not name stops leading once they are committed.
  *
  * <p>What was ordered is settled by a committed entry that names the order, also if the members were so already: a
  * leader that is cut off settles nothing, and whoever leads later knows what is done.

@@ -230,7 +230,7 @@ public sealed interface Effect {
     }
 
     /**
-     * The log rests on the snapshot at this index, durably: older ones are needed no more [B5].
+     * The log rests on the snapshot at this index, durably: older ones are needed no more.
      *
      * @param index the last index that the snapshot includes
      */
@@ -254,7 +254,7 @@ public sealed interface Effect {
     }
 
     /**
-     * This leader was removed from the group, and the entry that says so is committed [C1].
+     * This leader was removed from the group, and the entry that says so is committed.
      *
      * @param term the term that it leads
      */

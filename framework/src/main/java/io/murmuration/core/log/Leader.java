@@ -249,7 +249,7 @@ final class Leader {
         return change.words();
     }
 
-    /** Leadership is to go to the best suited voter, for a reason of this Log's own [C1]. */
+    /** Leadership is to go to the best suited voter, for a reason of this Log's own. */
     void handOverToBest(long now) {
         handOver.toBest(now);
     }

@@ -203,7 +203,7 @@ final class Prefix {
         return sequence;
     }
 
-    /** The Store fills in the ballot [A1]. */
+    /** The Store fills in the ballot. */
     private Base base(EntryId last, Members members) {
         UUID id = Objects.requireNonNull(group, "A Log runs only once its group is founded.");
         return new Base(id, state.self().incarnation(), state.founded(), members, Ballot.NONE, last);

@@ -28,7 +28,7 @@ final class Progress {
         REPLICATING,
         /** It needs entries that the leader no longer has, and is to pull a snapshot (§7). */
         SNAPSHOTTING,
-        /** It has lost what it had acknowledged: neither fed nor counted for the rest of the term [C11]. */
+        /** It has lost what it had acknowledged: neither fed nor counted for the rest of the term. */
         DAMAGED
     }
 

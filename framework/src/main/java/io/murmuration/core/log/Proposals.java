@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Mutable, on the hot path. Those who wait for proposals: first in a queue, then for an entry known by index
  * <em>and</em> term (thesis 6.3). A copy is said to be surely gone only if it never was in the log, or if another entry
- * is committed in its place: truncated is not gone, another node may hold it and win [B1].
+ * is committed in its place: truncated is not gone, another node may hold it and win.
  *
  * <p>A retry of a command that is still queued or uncommitted is not logged again: on a slow disk the duplicates would
  * delay every command and so cause more retries. The retry takes the place of the earlier copy, which is surely

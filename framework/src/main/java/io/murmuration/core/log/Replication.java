@@ -170,7 +170,7 @@ final class Replication {
         latest.values().forEach(action);
     }
 
-    /** Up to where this peer counts; 0 for a stranger, and for another incarnation of a member's node [A7]. */
+    /** Up to where this peer counts; 0 for a stranger, and for another incarnation of a member's node. */
     long counted(Peer peer) {
         Progress progress = followers.get(peer);
         return progress == null ? 0 : progress.counted();
@@ -279,7 +279,7 @@ final class Replication {
         }
     }
 
-    /** A follower pulls a snapshot of this node: the entries behind it must stay until it has them [C8]. */
+    /** A follower pulls a snapshot of this node: the entries behind it must stay until it has them. */
     void pulled(Peer peer, long snapshot, long now) {
         Progress progress = followers.get(peer);
         if (progress != null) {

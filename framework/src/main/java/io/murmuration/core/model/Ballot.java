@@ -41,8 +41,7 @@ public record Ballot(long term, @Nullable Peer votedFor) {
     }
 
     /**
-     * Which of two ballots of one server is the later one: the higher term wins, and within a term a vote beats none
-     * [A1].
+     * Which of two ballots of one server is the later one: the higher term wins, and within a term a vote beats none.
      *
      * @param other another ballot of the same server
      * @return the later of both

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What Gateways say to the leader, and what is answered (§8, thesis 6.3 and 6.4). Each message names the life of the
- * Gateway; an answer to another life is dropped [B2].
+ * Gateway; an answer to another life is dropped.
  */
 public sealed interface ClientRpc extends Rpc {
     /**
@@ -76,7 +76,7 @@ public sealed interface ClientRpc extends Rpc {
      * @param refusal why
      * @param leader the node that leads, if that is known
      * @param surely true if this copy was never appended, or can never commit since another entry is committed in its
-     *     place; false if the Log lost leadership with the entry in its log: it may still commit [B1]
+     *     place; false if the Log lost leadership with the entry in its log: it may still commit
      */
     record Refused(
             UUID life,
@@ -148,7 +148,7 @@ public sealed interface ClientRpc extends Rpc {
         /** The session is unknown (expired): this copy was not applied; an earlier copy may have been. */
         record SessionUnknown() implements Reply {}
 
-        /** The serial lies below the session's lowest: not applied now; an earlier copy may have been [B8]. */
+        /** The serial lies below the session's lowest: not applied now; an earlier copy may have been. */
         record Forgotten() implements Reply {}
     }
 

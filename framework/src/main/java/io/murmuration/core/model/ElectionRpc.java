@@ -20,7 +20,7 @@ public sealed interface ElectionRpc extends Rpc {
     /**
      * The answer to a {@link PreVote}.
      *
-     * @param term the replier's real term, which the asker adopts if it is higher [B6]
+     * @param term the replier's real term, which the asker adopts if it is higher
      * @param proposed the term that was asked about
      * @param granted whether the replier would vote so
      */
@@ -45,7 +45,7 @@ public sealed interface ElectionRpc extends Rpc {
     record VoteReply(long term, boolean granted) implements ElectionRpc {}
 
     /**
-     * The leader is there (§5.2). Carries no commit index: nothing but AppendEntries does [A8].
+     * The leader is there (§5.2). Carries no commit index: nothing but AppendEntries does.
      *
      * @param term the leader's term
      * @param round the leader's count of heartbeat rounds in this term
@@ -60,7 +60,7 @@ public sealed interface ElectionRpc extends Rpc {
     }
 
     /**
-     * The answer to a {@link Heartbeat}, also to one of a lower term [B6].
+     * The answer to a {@link Heartbeat}, also to one of a lower term.
      *
      * @param term the replier's term
      * @param round the round that is answered

@@ -2,7 +2,7 @@ package io.murmuration.core.model;
 
 import java.util.UUID;
 
-/** How a group comes to exist, once: what GroupActors of one group's name say to each other [A5]. */
+/** How a group comes to exist, once: what GroupActors of one group's name say to each other. */
 public sealed interface FoundingRpc extends Rpc {
     /** Have you ever taken part in this group? */
     record AreYouEmpty() implements FoundingRpc {}

@@ -63,7 +63,7 @@ public sealed interface LogRpc extends Rpc {
     }
 
     /**
-     * The follower's log equals the leader's up to here, and that is durable [A3].
+     * The follower's log equals the leader's up to here, and that is durable.
      *
      * @param term the follower's term
      * @param sequence the message that is answered
@@ -82,7 +82,7 @@ public sealed interface LogRpc extends Rpc {
     record Mismatched(long term, long sequence, EntryId hint) implements LogRpc {}
 
     /**
-     * The leader's term has passed [B6].
+     * The leader's term has passed.
      *
      * @param term the replier's higher term
      * @param sequence the message that is answered
@@ -115,7 +115,7 @@ public sealed interface LogRpc extends Rpc {
     record SnapshotOffer(long term, long sequence, SnapshotRpc.Held snapshot) implements LogRpc {}
 
     /**
-     * The follower does not hold what it had acknowledged: it is neither fed nor counted in this term [C11]. Said again
+     * The follower does not hold what it had acknowledged: it is neither fed nor counted in this term. Said again
      * as long as that is so, since the follower may be restarted; never answered.
      *
      * @param term the leader's term

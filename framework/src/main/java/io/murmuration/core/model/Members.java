@@ -129,7 +129,7 @@ public record Members(
     }
 
     /**
-     * Whether somebody is counted. The incarnation counts too: a node that lost its disk is somebody else [A7].
+     * Whether somebody is counted. The incarnation counts too: a node that lost its disk is somebody else.
      *
      * @param peer who
      * @return true for a voter of the old or the new configuration

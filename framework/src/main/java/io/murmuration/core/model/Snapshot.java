@@ -12,7 +12,7 @@ import java.util.UUID;
  *
  * @param group the group's random id: a snapshot of another group is never installed
  * @param last the last entry that is included
- * @param members the members in force at {@code last} [C2]
+ * @param members the members in force at {@code last}
  * @param timeMillis the time that the log tells at {@code last}, milliseconds since 1970
  * @param elapsedMillis what has elapsed by then
  * @param clockMillis the leader's clock from which that goes on, milliseconds since 1970

@@ -6,7 +6,7 @@ package io.murmuration.core.model;
  */
 public sealed interface SnapshotRpc extends Rpc {
     /**
-     * Which snapshot: chunks of two are never mixed [C7].
+     * Which snapshot: chunks of two are never mixed.
      *
      * @param holder the node, in this life of its disk, that holds it
      * @param index the last index that it includes

@@ -66,14 +66,14 @@ public sealed interface StoreRecord {
     }
 
     /**
-     * All that replay needs when older records are gone [A6].
+     * All that replay needs when older records are gone.
      *
      * @param group the group's random id
      * @param incarnation this node's own incarnation
      * @param founded the members at index 0: who joins later, or has forgotten that it founded the group, may ask
      *     anybody
      * @param members the members in force at {@code last}
-     * @param ballot the ballot at this point of the journal; the Store fills it in [A1]
+     * @param ballot the ballot at this point of the journal; the Store fills it in
      * @param last the last entry that the snapshot includes
      */
     record Base(UUID group, UUID incarnation, Members founded, Members members, Ballot ballot, EntryId last) {}
@@ -90,7 +90,6 @@ public sealed interface StoreRecord {
      *
      * @param base what replay starts from
      * @param kept the last entry kept behind the snapshot, or null if none is; replay obeys it and compares nothing
-     *     [A2]
      */
     record SnapshotInstalled(Base base, @Nullable EntryId kept) implements StoreRecord {}
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Mutable. Pulls at most one snapshot at a time, chunk by chunk, from the node that holds it. While that makes progress
- * other offers are ignored; time-outs are on progress, never on the whole [C7].
+ * other offers are ignored; time-outs are on progress, never on the whole.
  */
 final class Intake {
     /** After so many T without progress another snapshot may take its place; till then it goes on where it was. */

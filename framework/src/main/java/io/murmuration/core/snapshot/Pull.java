@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Mutable. One snapshot on its way from its holder into this node's state. Its bytes come in order and each once, so
- * that those of two snapshots are never mixed [C7].
+ * that those of two snapshots are never mixed.
  */
 final class Pull {
     /** What it waits for. */

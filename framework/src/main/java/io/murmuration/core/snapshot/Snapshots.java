@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Mutable. Which snapshots one replica holds, durable, and how it comes by them: taken by its own Machine, or pulled
  * from another node (§7, thesis 5.1). It deletes none before a newer one is durable and the Log's record over that one
- * is too [B5].
+ * is too.
  *
  * <p>One method for each message; each returns what is to be done, in this order. Not thread-safe: one actor owns it.
  * Deterministic: no clock, no random, no I/O. {@code now} is the monotonic clock in nanoseconds. At most one snapshot

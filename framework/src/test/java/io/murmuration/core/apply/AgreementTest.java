@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Who differs from a majority stops; without a majority nobody does [B10]. */
+/** Who differs from a majority stops; without a majority nobody does. */
 class AgreementTest {
     private final List<Effect> out = new ArrayList<>();
     private final Agreement agreement = fresh();

@@ -56,7 +56,7 @@ class ImageTest {
         Image<?> image = imageAt(5);
 
         assertThat(image.last()).isEqualTo(entry(5, new Payload.NoOp()).id());
-        assertThat(image.members()).as("in force at its index [C2]").isEqualTo(Members.voting(List.of(Till.SELF)));
+        assertThat(image.members()).as("in force at its index").isEqualTo(Members.voting(List.of(Till.SELF)));
         assertThat(image.time()).isEqualTo(new LogTime(5_000, 4_000));
         assertThat(image.sessions().open()).hasSize(1);
         assertThat((List<?>) image.state()).hasSize(1);

@@ -20,7 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Time, randomness and expiry come from the log alone (protocol, Machine 3 and 4). */
+/** Time, randomness and expiry come from the log alone. */
 class LoggedTimeTest {
     @Test
     void refusesACommandOfASessionThatExpiredAndNeverFoldsIt() {

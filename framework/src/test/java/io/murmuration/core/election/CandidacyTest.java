@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** This node's own campaigns: protocol rules Election 1, 2, 3, 7, 9 and 11. */
+/** This node's own campaigns. */
 final class CandidacyTest {
     private static final EntryId END = new EntryId(5, 3);
     private static final Members FIVE = Members.voting(List.of(N1, N2, N3, N4, N5));

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * N Elections with a naive Log each, a network that loses, doubles and delays, disks that are slow, mailboxes between
  * the actors of a node that are slow too, pauses and crashes: all drawn from one seed, on a clock of its own. Checks
- * the invariants of the protocol page at every step.
+ * the invariants at every step.
  */
 final class ElectionModel {
     static final long MILLI = 1_000_000L;

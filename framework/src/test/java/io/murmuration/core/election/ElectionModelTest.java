@@ -41,7 +41,7 @@ final class ElectionModelTest {
         assertThat(reads).isGreaterThan(2 * SEEDS);
     }
 
-    /** Protocol rule Election 6: a leader that cannot speak loses its followers, one that cannot hear steps down. */
+    /** A leader that cannot speak loses its followers, one that cannot hear steps down. */
     @ParameterizedTest(name = "deaf: {0}")
     @ValueSource(booleans = {true, false})
     void groupWhoseLeaderIsCutOffOneWayElectsAnotherAndKeepsIt(boolean deaf) {

@@ -33,7 +33,7 @@ import java.util.UUID;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Heartbeats, check-quorum and reads: protocol rules Election 5, 6 and 8, Machine 5. */
+/** Heartbeats, check-quorum and reads. */
 final class LeadershipTest {
     private static final EntryId END = new EntryId(5, 3);
     private static final Duration BEAT = T.dividedBy(10);

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Reads that wait for a round of heartbeats: protocol rule Machine 5. */
+/** Reads that wait for a round of heartbeats. */
 final class ReadsTest {
     private static final EntryId END = new EntryId(5, 3);
     private static final Duration BEAT = T.dividedBy(10);

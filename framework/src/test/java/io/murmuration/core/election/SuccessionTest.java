@@ -27,7 +27,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Who is to lead instead, and when: protocol rules Election 7 and 8. */
+/** Who is to lead instead, and when. */
 final class SuccessionTest {
     private static final EntryId END = new EntryId(9, 1);
     private static final EntryId SHORT = new EntryId(5, 1);

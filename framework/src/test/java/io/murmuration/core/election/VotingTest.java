@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What others ask of this node: protocol rules Election 2, 4, 5 and 10, fence F1 and F3. */
+/** What others ask of this node: fence F1 and F3. */
 final class VotingTest {
     private static final EntryId END = new EntryId(5, 3);
 

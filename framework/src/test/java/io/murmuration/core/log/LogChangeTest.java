@@ -522,7 +522,7 @@ class LogChangeTest {
         assertThat(rig.rulings()).endsWith(new Settled(THREE));
     }
 
-    /** §6: "the leader ... replicates log entries but does not count itself in majorities". [C1] */
+    /** §6: "the leader ... replicates log entries but does not count itself in majorities". */
     @Test
     void aRemovedLeaderDoesNotCountItselfAndEndsWhenItsRemovalIsCommitted() {
         ChangeRig rig = ChangeRig.leading(THREE);

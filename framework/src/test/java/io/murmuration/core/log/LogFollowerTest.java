@@ -106,7 +106,6 @@ class LogFollowerTest {
         assertThat(sent(another, "x", TypesKnown.class)).hasSize(1);
     }
 
-    /** [A3] */
     @Test
     void anAppendThatBringsNothingNewWaitsForTheDiskToo() {
         ReplicatedLog log = Logs.follower(2, entries(1, 1));

@@ -29,7 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The leader l of a group of three, with a and b, hands over: protocol rule Election 7, thesis 3.10. */
+/** The leader l of a group of three, with a and b, hands over: thesis 3.10. */
 class LogHandOverTest {
     private static final Moment START = new Moment(0, 1_000);
     private static final long T = Logs.T.toNanos();

@@ -358,7 +358,7 @@ class LogLeaderTest {
                         notLeader(1, null, false, 1L), notLeader(2, null, false, 2L, 3L), notLeader(3, null, true, 4L));
     }
 
-    /** [B1]: truncated is not gone; only another committed entry in its place is. */
+    /** Truncated is not gone; only another committed entry in its place is. */
     @Test
     void saysSurelyNotOnlyWhenAnotherEntryIsCommittedAtThatIndex() {
         ReplicatedLog log = leader(3, List.of(), first);

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** How the leader l feeds its followers a and b (protocol, Log 5 to 7). */
+/** How the leader l feeds its followers a and b. */
 class LogReplicationTest {
     private static final long T = Logs.T.toNanos();
     private static final Moment START = new Moment(0, 1_000);
@@ -165,7 +165,6 @@ class LogReplicationTest {
         assertThat(sentAppend(effects, "a").previous()).isEqualTo(id(2, 1));
     }
 
-    /** [C11] */
     @Test
     void aFollowerThatLostWhatItAcknowledgedIsNeitherFedNorCounted() {
         ReplicatedLog log = leader(3, entries(1, 1, 1), first);

@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** From where a replica goes on, given its journal and its newest snapshot (protocol, Machine 2). */
+/** From where a replica goes on, given its journal and its newest snapshot. */
 class StartingPointTest {
     private static final UUID GROUP = new UUID(1, 1);
     private static final Peer SELF = new Peer("n1", new UUID(2, 2));

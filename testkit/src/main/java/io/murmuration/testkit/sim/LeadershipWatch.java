@@ -19,7 +19,7 @@ final class LeadershipWatch {
     private static final int RESIGNS_TIMEOUTS = 8;
     /** Who resigns has seen nothing move for 4 T; it may have seen the last movement late. */
     private static final int STILL_TIMEOUTS = 3;
-    /** "At most one handover in 10 x T" (protocol rule Election 8). */
+    /** "At most one handover in 10 x T". */
     private static final int REST_TIMEOUTS = 10;
     /** A voter waits for the sync in progress, then syncs the new term, and then its vote. */
     private static final int ELECTION_SYNCS = 3;

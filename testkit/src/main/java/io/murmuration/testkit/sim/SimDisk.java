@@ -200,7 +200,7 @@ final class SimDisk {
 
     /**
      * Reads the journal. What is read is written anew and synced before anybody hears of it, since what the last
-     * process wrote may have been in the page cache only [A4].
+     * process wrote may have been in the page cache only.
      */
     Recovered recover() {
         if (busy) {

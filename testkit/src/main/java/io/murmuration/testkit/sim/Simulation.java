@@ -250,7 +250,7 @@ final class Simulation {
     void recover(SimNode node) {
         later(node, Actor.STORE, disks.recovery(), " has read its journal", () -> {
             if (node.disk().full()) {
-                // Reading ends with a sync of what was read [A4].
+                // Reading ends with a sync of what was read.
                 recover(node);
             } else {
                 node.recovered();

@@ -41,10 +41,10 @@ final class ElectionMutants {
                                 "ballot.votedFor() == null || ballot.votedFor().equals(candidate);",
                                 "true;")
                         .caughtBy("ONE_VOTE", "BALLOT_FIRST", "ELECTION_SAFETY"),
-                Mutant.of("second ballot of a term lost in replay", "[A1]", "a vote does not beat none in a replay")
+                Mutant.of("second ballot of a term lost in replay", "journal order", "a vote does not beat none in a replay")
                         .patch("core/model/Ballot.java", "return votedFor != null ? this : other;", "return this;")
                         .caughtBy("NEVER_FORGETS", "ONE_VOTE", "ELECTION_SAFETY"),
-                Mutant.of("replay lowers the ballot", "[A1]", "the lower of two terms wins in a replay")
+                Mutant.of("replay lowers the ballot", "journal order", "the lower of two terms wins in a replay")
                         .patch(
                                 "core/model/Ballot.java",
                                 "term > other.term ? this : other",
@@ -110,7 +110,7 @@ final class ElectionMutants {
                         .caughtBy("WON_BY_MAJORITY"),
                 Mutant.of(
                                 "incarnations not looked at",
-                                "[A5], [A7]",
+                                "bootstrap",
                                 "a node that lost its disk votes under its old identity")
                         .patch(
                                 "core/model/Peer.java",
@@ -125,7 +125,7 @@ final class ElectionMutants {
                                 "LEADER_COMPLETENESS",
                                 "STATE_MACHINE_SAFETY",
                                 "LIVENESS: there is no leader"),
-                Mutant.of("stranger's vote counted", "[A7]", "a vote counts whose (id, incarnation) is no member")
+                Mutant.of("stranger's vote counted", "incarnations", "a vote counts whose (id, incarnation) is no member")
                         .patch(CAMPAIGN, "if (asked && members.votes(from)) {", "if (asked) {")
                         .patch(
                                 CAMPAIGN,
@@ -151,7 +151,7 @@ final class ElectionMutants {
                                 "LIVENESS"),
                 Mutant.of(
                                 "higher term in a response ignored",
-                                "figure 2, [B6]",
+                                "figure 2",
                                 "whoever is behind never learns the term")
                         .patch(
                                 ROLES,
@@ -161,7 +161,7 @@ final class ElectionMutants {
                                         + " || message instanceof ElectionRpc.HeartbeatReply)"
                                         + " && adoptIfHigher(message.term(), now, from.node()); inTerm")
                         .caughtByUnitTest(TESTS + "CandidacyTest#realTermOfAPreVoteReplyIsAdopted"),
-                Mutant.of("lower term dropped in silence", "[B6]", "a pre-vote of a lower term gets no answer")
+                Mutant.of("lower term dropped in silence", "stale terms", "a pre-vote of a lower term gets no answer")
                         .patch(
                                 VOTER,
                                 "if (request.term() <= desk.term() || refuses(now, false)) { refuse(from, request);",
@@ -170,7 +170,7 @@ final class ElectionMutants {
                                 TESTS + "VotingTest#leaderHeardWithinTMakesVotesAndPreVotesRefusedWithoutAdoption"),
                 Mutant.of(
                                 "pre-candidates refuse each other",
-                                "rule Election 2",
+                                "elections",
                                 "two that stand at the same time wait for each other")
                         .patch(ROLES, "() -> leadership != null);", "() -> leadership != null || campaign != null);")
                         .caughtBy("LIVENESS"),
@@ -204,7 +204,7 @@ final class ElectionMutants {
                                 "} else if (!leadership.hasQuorum(now)) {",
                                 "} else if (!leadership.hasQuorum(now) && false) {")
                         .caughtByUnitTest(TESTS + "LeadershipTest#leaderWithoutAMajorityStepsDownWithinTwoTimeouts"),
-                Mutant.of("no grace after a restart", "[B7]", "a restarted voter forgets what it promised to a lease")
+                Mutant.of("no grace after a restart", "restart grace", "a restarted voter forgets what it promised to a lease")
                         .patch(VOTER, "return inGrace(now) || StickyRule", "return StickyRule")
                         .caughtByUnitTest(TESTS + "VotingTest#restartedVoterGrantsNothingAndAdoptsNothingForT"));
     }
@@ -225,7 +225,7 @@ final class ElectionMutants {
                         .caughtByUnitTest(TESTS + "ReadsTest#readStartsARoundAtOnceIfNoneIsUnderWay"),
                 Mutant.of(
                                 "heartbeat reply of an old term counts",
-                                "[A7], thesis 6.4",
+                                "thesis 6.4",
                                 "what was said to an earlier leadership confirms this one")
                         .patch(ROLES, "leadership != null && reply.term() == desk.term()", "leadership != null")
                         .caughtByUnitTest(TESTS + "ReadsTest#replyOfAnEarlierTermConfirmsNoRead"));

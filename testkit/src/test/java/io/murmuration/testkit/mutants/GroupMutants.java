@@ -13,11 +13,11 @@ final class GroupMutants {
 
     static List<Mutant> among() {
         return List.of(
-                Mutant.of("group of a message not looked at", "[A7]", "a group acts on what was said to another one")
+                Mutant.of("group of a message not looked at", "incarnations", "a group acts on what was said to another one")
                         .patch(REPLICA, "(!open || !Objects.equals(wire.group(), id))", "!open")
                         .amongGroups(GROUPS)
                         .caughtBy("OWN_GROUP"),
-                Mutant.of("one incarnation for all beats", "[A7]", "heartbeats come from a stranger in all groups")
+                Mutant.of("one incarnation for all beats", "incarnations", "heartbeats come from a stranger in all groups")
                         .patch(
                                 HEARTBEATS,
                                 "for (Beat beat : beats.beats()) {",
@@ -52,7 +52,7 @@ final class GroupMutants {
                         .caughtBy("NEIGHBOURS_LIVE"),
                 Mutant.of(
                                 "a sync serves who asked for it only",
-                                "rule Store 1",
+                                "durability",
                                 "what the neighbours wrote is never said to be durable")
                         .patch(
                                 HOST,

@@ -26,10 +26,10 @@ final class LeadershipMutants {
                                 "follower.heardAt = now; if",
                                 "follower.heardAt = now; lease.answeredAt = now; if")
                         .caughtByUnitTest(LEASES + "leaseRunsFromTheSendingOfTheRoundNotFromItsAnswer"),
-                Mutant.of("lease kept when members change", "[B4]", "others than those who promised can elect a leader")
+                Mutant.of("lease kept when members change", "leases", "others than those who promised can elect a leader")
                         .patch(LEADERSHIP, "lease.membersChanged();", "")
                         .caughtByUnitTest(LEASES + "leaseIsVoidWhenMembersChangeUntilARoundThatStartedAfterwards"),
-                Mutant.of("lease kept behind a hand-over", "[B3]", "the successor leads while the lease still holds")
+                Mutant.of("lease kept behind a hand-over", "leases", "the successor leads while the lease still holds")
                         .patch("core/election/Succession.java", "lease.forgo();", "")
                         .caughtByUnitTest(LEASES + "thereIsNoneForTheRestOfATermInWhichSomebodyWasToldToCampaign"));
     }
@@ -53,7 +53,7 @@ final class LeadershipMutants {
                                 "mark != null;")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.CandidacyTest#campaignNowThatComesLateIsNotObeyed"),
-                Mutant.of("who is being stopped is well", "rule Election 8", "leadership goes to who is about to end")
+                Mutant.of("who is being stopped is well", "stalls", "leadership goes to who is about to end")
                         .patch(
                                 "core/election/Following.java",
                                 "!desk.retiring && desk.pulses.healthy(now),",
@@ -72,13 +72,13 @@ final class LeadershipMutants {
                                 "while (!handOver.holdsBack() && !proposals",
                                 "while (!proposals")
                         .caughtByUnitTest(HAND_OVERS + "holdsProposalsBackUntilTheTargetIsLevelAndBeyond"),
-                Mutant.of("successor that cannot win", "rule Election 8", "a leader is thrown out for nobody")
+                Mutant.of("successor that cannot win", "stalls", "a leader is thrown out for nobody")
                         .patch(
                                 "core/election/SuccessorRule.java",
                                 "standing.fit() && wins(members, standing.last(), heard)",
                                 "standing.fit()")
                         .caughtByUnitTest(SUCCESSIONS + "leaderStaysIfNobodyCouldWinWithoutIt"),
-                Mutant.of("rest ignored", "rule Election 8", "leadership goes to and fro")
+                Mutant.of("rest ignored", "stalls", "leadership goes to and fro")
                         .patch("core/election/Rest.java", "return ever && now - until < 0;", "return false;")
                         .caughtByUnitTest(SUCCESSIONS + "handsOverAtMostOnceInTenTWhateverTheCause"));
     }

@@ -46,7 +46,7 @@ final class LogMutants {
                         .caughtByUnitTest(TESTS + "LogFenceTest#staysClosedUntilItsFirstFence"),
                 Mutant.of(
                                 "leads on behind a higher fence",
-                                "F2, rule Log 1",
+                                "F2",
                                 "neither Resign nor a higher fence ends leading; either alone suffices")
                         .patch(LOG, "if (term > fence) { endLeading();", "if (term > fence) {")
                         .patch(
@@ -75,7 +75,7 @@ final class LogMutants {
                         .caughtBy("COMMITTED_IS_DURABLE", "STATE_MACHINE_SAFETY", "LOG_MATCHING", "LIVENESS"),
                 Mutant.of(
                                 "truncates on a stale append",
-                                "rule Log 3",
+                                "truncation",
                                 "an old or short message deletes what follows it")
                         .patch(
                                 FOLLOWER,
@@ -91,7 +91,7 @@ final class LogMutants {
                         .caughtBy("CORE: Nothing at or below the commit index", "COMMITTED_IS_DURABLE"),
                 Mutant.of(
                                 "truncates on a stale append, unguarded",
-                                "rule Log 3",
+                                "truncation",
                                 "the same without the check at the commit index")
                         .patch(
                                 FOLLOWER,
@@ -122,7 +122,7 @@ final class LogMutants {
                         .caughtBy("CORE: that do not follow each other"),
                 Mutant.of(
                                 "no entry of the own term",
-                                "rule Log 1, §8",
+                                "§8",
                                 "a new leader commits nothing until somebody asks")
                         .patch(
                                 LEADER,
@@ -131,7 +131,7 @@ final class LogMutants {
                                 "")
                         .caughtByUnitTest(
                                 TESTS + "LogLeaderTest#beginsWithANoOpOfItsOwnTermSentInParallelWithItsOwnWrite"),
-                Mutant.of("hint below the commit index", "rule Log 4", "the search goes back behind what is committed")
+                Mutant.of("hint below the commit index", "log matching", "the search goes back behind what is committed")
                         .patch("core/log/HintRule.java", "first.index() >= commit ? first : tail.id(commit)", "first")
                         .caughtByUnitTest("io.murmuration.core.log.HintRuleTest#neverHintsBelowTheCommitIndex"));
     }
@@ -160,7 +160,7 @@ final class LogMutants {
                                 "STATE_MACHINE_SAFETY", "CORE: The leader holds", "CORE: would replace the committed"),
                 Mutant.of(
                                 "own copy counted before it is durable",
-                                "rule Log 1",
+                                "durability",
                                 "a leader counts what is in memory only")
                         .patch(LEADER, "? state.durability().durable() :", "? state.tail().lastIndex() :")
                         .caughtBy("COMMITTED_IS_DURABLE"),
@@ -172,11 +172,11 @@ final class LogMutants {
                         .caughtBy("COMMITTED_IS_DURABLE"),
                 Mutant.of(
                                 "matched counted across terms",
-                                "rule Log 2",
+                                "durability",
                                 "an answer to an earlier leadership counts in this one")
                         .patch(LOG, "leader != null && message.term() == fence", "leader != null")
                         .caughtByUnitTest(TESTS + "LogLeaderTest#countsOnlyThisIncarnationOfAMember"),
-                Mutant.of("matched goes back", "rule Log 5", "a late answer undoes what was known")
+                Mutant.of("matched goes back", "replication", "a late answer undoes what was known")
                         .patch("core/log/Progress.java", "if (index > match) { match = index;", "{ match = index;")
                         .caughtByUnitTest(TESTS + "LogReplicationTest#matchNeverGoesBackOnALateReply"),
                 Mutant.of("feeds what is not committed", "§5.3", "the Machine is fed up to the end of the log")
@@ -195,7 +195,7 @@ final class LogMutants {
                         .caughtBy("ACKNOWLEDGED_IS_DURABLE"),
                 Mutant.of(
                                 "repetition acknowledged at once",
-                                "[A3]",
+                                "durability",
                                 "an append that brings nothing new is answered before the old one is durable")
                         .patch(
                                 FOLLOWER,
@@ -219,13 +219,13 @@ final class LogMutants {
                         .caughtBy("COMMITTED_IS_DURABLE", "STATE_MACHINE_SAFETY", "LIVENESS"),
                 Mutant.of(
                                 "truncated entry still durable",
-                                "rule Log 2",
+                                "durability",
                                 "what replaced a durable entry counts as durable")
                         .patch(DURABILITY, "durable = Math.min(durable, first - 1);", "")
                         .caughtBy("ACKNOWLEDGED_IS_DURABLE", "COMMITTED_IS_DURABLE"),
                 Mutant.of(
                                 "storage acknowledgement by index only",
-                                "rule Log 2 (ABA)",
+                                "durability",
                                 "the write of a replaced entry makes the new one durable")
                         .patch(DURABILITY, "earlier.last = Math.min(earlier.last, first - 1);", "")
                         .caughtByUnitTest(TESTS + "LogFollowerTest#abaOfAsynchronousWrites"));
@@ -233,14 +233,14 @@ final class LogMutants {
 
     static List<Mutant> answers() {
         return List.of(
-                Mutant.of("not applied, says who steps down", "[B1]", "what was appended is said to be surely gone")
+                Mutant.of("not applied, says who steps down", "honest outcomes", "what was appended is said to be surely gone")
                         .patch(
                                 PROPOSALS,
                                 "refuse(state, run.copy(), run.from(), run.until(), leader, false);",
                                 "refuse(state, run.copy(), run.from(), run.until(), leader, true);")
                         .from(70)
                         .caughtBy("HONEST_OUTCOME"),
-                Mutant.of("truncated is taken for gone", "[B1]", "another node may hold it and win")
+                Mutant.of("truncated is taken for gone", "honest outcomes", "another node may hold it and win")
                         .patch(PROPOSALS, "if (run.last() > commit) {", "if (run.last() > state.tail().lastIndex()) {")
                         .caughtByUnitTest(
                                 TESTS + "LogLeaderTest#saysSurelyNotOnlyWhenAnotherEntryIsCommittedAtThatIndex"),

@@ -153,7 +153,7 @@ final class MembersMutants {
                                 "return members.inForce().votes(self) || decidedMembers().votes(self);",
                                 "return members.inForce().contains(self) || decidedMembers().votes(self);")
                         .caughtByUnitTest(FOLLOWER + "aNodeThatWasInvitedWithoutMembersNeverStandsUntilTheLogNamesIt"),
-                Mutant.of("invitation of another life obeyed", "[A5], [A7]", "a lost disk joins as whom it was before")
+                Mutant.of("invitation of another life obeyed", "bootstrap", "a lost disk joins as whom it was before")
                         .patch(
                                 FOUNDING,
                                 "List.of(), List.of(), List.of(invited.you()));",
@@ -166,25 +166,25 @@ final class MembersMutants {
                                 "persist(new StoreRecord.Founded(known, atZero));",
                                 "persist(new StoreRecord.Founded(known, named));")
                         .caughtBy("FOUNDED_ONCE"),
-                Mutant.of("joined without founders", "[A5]", "a log begins without members, unlike all others")
+                Mutant.of("joined without founders", "bootstrap", "a log begins without members, unlike all others")
                         .patch(FOUNDING, "return atZero.equals(Members.NONE) ? List.of() : persist(", "return persist(")
                         .caughtByUnitTest(FOUNDINGS + "nobodyJoinsWithoutTheMembersThatTheGroupWasFoundedWith"),
-                Mutant.of("founders dropped with the prefix", "[A6]", "who joins later finds nobody who knows index 0")
+                Mutant.of("founders dropped with the prefix", "compaction", "who joins later finds nobody who knows index 0")
                         .patch(PREFIX, "state.founded(), members,", "Members.NONE, members,")
                         .caughtByUnitTest(SNAPSHOTS + "theBaseNamesTheMembersInForceThere"),
                 Mutant.of(
                                 "two lives of one name numbered alike",
-                                "[A7]",
+                                "incarnations",
                                 "the answers of one are taken for the other's")
                         .patch("core/log/Replication.java", "next, life * LIFE_SEQUENCES, now);", "next, 0, now);")
                         .caughtByUnitTest(STORIES + "whatOneLifeIsToldIsNotAnsweredByTheOther"),
-                Mutant.of("only the newer life spoken to", "[A7]", "a voter that is needed and there is not fed")
+                Mutant.of("only the newer life spoken to", "incarnations", "a voter that is needed and there is not fed")
                         .patch(
                                 "core/log/Replication.java",
                                 "for (Peer peer : members.everyone().toList()) {",
                                 "for (Peer peer : members.reachable()) {")
                         .caughtByUnitTest(STORIES + "aVoterWhoseDiskComesBackIsFedByANewLeaderToo"),
-                Mutant.of("vote of another incarnation counted", "[A5], [A7]", "a lost disk speaks for the former one")
+                Mutant.of("vote of another incarnation counted", "bootstrap", "a lost disk speaks for the former one")
                         .patch(
                                 "core/election/Campaign.java",
                                 "if (asked && members.votes(from)) { granted.add(from); }",

@@ -12,12 +12,12 @@ final class OtherMutants {
 
     static List<Mutant> store() {
         return List.of(
-                Mutant.of("recovered without a sync", "[A4]", "what the last process wrote is taken for durable")
+                Mutant.of("recovered without a sync", "recovery", "what the last process wrote is taken for durable")
                         .patch("testkit/sim/SimDisk.java", "synced = count(); prefix", "prefix")
                         .caughtBy("NEVER_FORGETS", "BALLOT_FIRST"),
                 Mutant.of(
                                 "written said before the sync",
-                                "rule Store 1",
+                                "durability",
                                 "the Store acknowledges what a crash can lose")
                         .patch(
                                 "testkit/sim/StoreShell.java",
@@ -29,20 +29,20 @@ final class OtherMutants {
                                 "private void tell(Message.Write write) { node.post(Actor.STORE, write.owner(),"
                                         + " new Message.Written(write.sequence())); }")
                         .caughtBy("BALLOT_FIRST", "ACKNOWLEDGED_IS_DURABLE"),
-                Mutant.of("truncation lost in replay", "rule Store 3", "replay appends where the journal replaces")
+                Mutant.of("truncation lost in replay", "journal replay", "replay appends where the journal replaces")
                         .patch(
                                 "core/model/Replay.java",
                                 "entries.subList((int) Math.max(0, from - first()), entries.size()).clear();",
                                 "")
                         .from(30)
                         .caughtBy("CORE: The journal holds entry", "NEVER_FORGETS"),
-                Mutant.of("everybody founds", "Founding, [A5]", "each node that has heard from all founds a group")
+                Mutant.of("everybody founds", "bootstrap", "each node that has heard from all founds a group")
                         .patch(
                                 "core/founding/Founding.java",
                                 "this.founds = mayFound && first;",
                                 "this.founds = mayFound;")
                         .caughtBy("FOUNDED_ONCE"),
-                Mutant.of("empty is said too early", "[A5]", "a node tells an incarnation that is not durable")
+                Mutant.of("empty is said too early", "bootstrap", "a node tells an incarnation that is not durable")
                         .patch(
                                 "core/founding/Founding.java",
                                 "return inFlight == null ? List.of(new Send(to, new Empty(self.incarnation())))"
@@ -55,7 +55,7 @@ final class OtherMutants {
 
     static List<Mutant> machine() {
         return List.of(
-                Mutant.of("time is the node's own", "rule Machine 4", "who answers is a millisecond ahead")
+                Mutant.of("time is the node's own", "log time", "who answers is a millisecond ahead")
                         .patch(
                                 "core/apply/Folded.java",
                                 "LogTime now = time.at(entry.timeMillis());",
@@ -76,7 +76,7 @@ final class OtherMutants {
                         .caughtBy("TRUE_ANSWER", "REAL_TIME"),
                 Mutant.of(
                                 "serial below the lowest applied",
-                                "[B8]",
+                                "sessions",
                                 "a late copy of an answered command takes effect again")
                         .patch(SESSIONS, "if (proposed.serial() < session.lowest) {", "if (proposed.serial() < 0) {")
                         .caughtByUnitTest("io.murmuration.core.apply.SessionsTest#neverAppliesASerialBelowTheLowest"),
@@ -89,10 +89,10 @@ final class OtherMutants {
                                 "return new Outcome(proposed.serial(), 0, new Reply.SessionUnknown());",
                                 "return null;")
                         .caughtByUnitTest("io.murmuration.core.apply.SessionsTest#refusesAnUnknownSession"),
-                Mutant.of("log time runs backwards", "rule Machine 4", "the clock of the leader is taken as it is")
+                Mutant.of("log time runs backwards", "log time", "the clock of the leader is taken as it is")
                         .patch(TIME, "long later = Math.max(stamp, millis);", "long later = stamp;")
                         .caughtBy("CORE: time runs backwards"),
-                Mutant.of("log time leaps", "[B9]", "a clock that jumps expires everything at once")
+                Mutant.of("log time leaps", "log time", "a clock that jumps expires everything at once")
                         .patch(TIME, "Math.min(clock - clockMillis, STEP_MILLIS_MAX)", "clock - clockMillis")
                         .caughtBy("CORE: time leaps"),
                 Mutant.of("read without waiting for apply", "thesis 6.4", "a read overtakes what it must see")
@@ -105,7 +105,7 @@ final class OtherMutants {
 
     static List<Mutant> gateway() {
         return List.of(
-                Mutant.of("not applied, says who gave up", "rule Log 8", "a copy may be on its way, or in a log")
+                Mutant.of("not applied, says who gave up", "honest outcomes", "a copy may be on its way, or in a log")
                         .patch(
                                 COMMANDS,
                                 "if (command.copies.mayTakeEffect()) { unknown(command, now, \"no outcome",
@@ -113,7 +113,7 @@ final class OtherMutants {
                         .caughtBy("HONEST_OUTCOME"),
                 Mutant.of(
                                 "one refusal for all copies",
-                                "rule Log 8",
+                                "honest outcomes",
                                 "a copy that was refused speaks for those that were not")
                         .patch(
                                 "core/client/Copies.java",
@@ -134,7 +134,7 @@ final class OtherMutants {
                         .caughtByUnitTest(
                                 "io.murmuration.core.client.RenewalTest#saysUnknownOfWhatLeftInASessionThatHas"
                                         + "EndedAndWasNotAnswered"),
-                Mutant.of("lowest ahead of what is open", "[B8]", "the Machine forgets what its caller still waits for")
+                Mutant.of("lowest ahead of what is open", "sessions", "the Machine forgets what its caller still waits for")
                         .patch(
                                 COMMANDS,
                                 "search.asking(); long lowest = backlog.lowestOr(nextSerial);",
@@ -142,14 +142,14 @@ final class OtherMutants {
                         .caughtBy("LIVENESS"),
                 Mutant.of(
                                 "session of another life taken",
-                                "[B2]",
+                                "honest outcomes",
                                 "a late answer to a process that died opens a session")
                         .patch(
                                 COMMANDS,
                                 "if (!opened.life().equals(life) || (session != 0 && !renewedBy(opened, now))) {",
                                 "if (session != 0) {")
                         .caughtBy("TRUE_ANSWER", "LIVENESS"),
-                Mutant.of("outcome of another life taken", "[B2]", "a serial is answered with what its namesake did")
+                Mutant.of("outcome of another life taken", "honest outcomes", "a serial is answered with what its namesake did")
                         .patch(
                                 COMMANDS,
                                 "if (!outcomes.life().equals(life) || session == 0 || outcomes.session() != session) {",
@@ -157,14 +157,14 @@ final class OtherMutants {
                         .caughtBy("TRUE_ANSWER", "REAL_TIME"),
                 Mutant.of(
                                 "refusal of another life taken",
-                                "[B2]",
+                                "honest outcomes",
                                 "a late refusal speaks for a copy that was not refused")
                         .patch(COMMANDS, "if (!refused.life().equals(life)) {", "if (refused.serials() == null) {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.client.CommandsTest#ignoresAnswersToAnotherLifeOrSession"),
                 Mutant.of(
                                 "read shares an index asked for before it",
-                                "rule Machine 5",
+                                "reads",
                                 "a read is confirmed by a message that left before it came")
                         .patch(
                                 "core/client/Reads.java",

@@ -17,7 +17,7 @@ final class PrefixMutants {
 
     static List<Mutant> dropping() {
         return List.of(
-                Mutant.of("base passes the snapshot", "§7, rule Log 10", "entries go that no snapshot includes")
+                Mutant.of("base passes the snapshot", "§7", "entries go that no snapshot includes")
                         .patch(
                                 PREFIX,
                                 "tail.indexBefore(index, tailBytes)",
@@ -25,7 +25,7 @@ final class PrefixMutants {
                         .caughtBy("SNAPSHOT_FIRST"),
                 Mutant.of(
                                 "drops what is not known to be committed",
-                                "rule Machine 2",
+                                "recovery",
                                 "the base passes the commit index while the Machine has not started yet")
                         .patch(
                                 PREFIX,
@@ -35,17 +35,17 @@ final class PrefixMutants {
                         .caughtByUnitTest(DROPPING + "dropsNothingThatIsNotKnownToBeCommitted"),
                 Mutant.of(
                                 "members of the base are those of the end",
-                                "[C2]",
+                                "membership",
                                 "the base names members that came into force behind it")
                         .patch(
                                 PREFIX,
                                 "base(tail.id(target), state.membersAt(target))",
                                 "base(tail.id(target), state.members())")
                         .caughtByUnitTest(DROPPING + "theBaseNamesTheMembersInForceThere"),
-                Mutant.of("pin ignored", "[C8]", "the log goes on without a follower that is pulling")
+                Mutant.of("pin ignored", "snapshot transfer", "the log goes on without a follower that is pulling")
                         .patch("core/log/Leader.java", "return replication.pin(now);", "return Prefix.NO_PIN;")
                         .caughtByUnitTest(DROPPING + "keepsTheLogBehindASnapshotThatIsBeingPulled"),
-                Mutant.of("covered before the record is durable", "[B5]", "older snapshots go too early")
+                Mutant.of("covered before the record is durable", "snapshot contents", "older snapshots go too early")
                         .patch(PREFIX, "if (covering > 0 && sequence >= coveringSequence) {", "if (covering > 0) {")
                         .caughtByUnitTest(DROPPING + "olderSnapshotsAreNeededUntilTheRecordIsDurable"),
                 Mutant.of(
@@ -60,7 +60,7 @@ final class PrefixMutants {
                         .caughtByUnitTest(DROPPING + "offersNoSnapshotThatEndsBeforeItsLogBegins"),
                 Mutant.of(
                                 "offer acknowledged before the log is durable",
-                                "[A3]",
+                                "durability",
                                 "a follower that needs no snapshot says that it holds what it has only in memory")
                         .patch(
                                 "core/log/Follower.java",
@@ -89,14 +89,14 @@ final class PrefixMutants {
                 Mutant.of("commit not raised by a snapshot", "§7", "the commit index stays behind the base")
                         .patch(STATE, "commit = last.index(); feed.suspend();", "feed.suspend();")
                         .caughtBy("APPLIED_NEVER_FALLS", "CORE"),
-                Mutant.of("Machine fed before it is restored", "rule Machine 1", "entries overtake the snapshot")
+                Mutant.of("Machine fed before it is restored", "applying", "entries overtake the snapshot")
                         .patch(STATE, "feed.suspend();", "feed.suspend(); feed.machineReady(last.index());")
                         .patch("core/log/Feed.java", "if (ready) { throw", "if (ready && index != fed) { throw")
                         .from(20)
                         .caughtBy("CORE: cannot follow", "CORE: has started twice"),
                 Mutant.of(
                                 "restored before the record is durable",
-                                "§7, rule Machine 6",
+                                "§7",
                                 "the Machine is ahead of what a crash leaves")
                         .patch(
                                 PREFIX,
@@ -105,7 +105,7 @@ final class PrefixMutants {
                         .caughtByUnitTest(INSTALLING + "theStateIsReplacedOnlyWhenTheLogRestsOnTheSnapshotDurably"),
                 Mutant.of(
                                 "acknowledges behind a snapshot that is not durable",
-                                "figure 2, [A3]",
+                                "figure 2",
                                 "a snapshot counts as a copy before its record is on disk")
                         .patch(
                                 "core/log/Durability.java",
@@ -124,7 +124,7 @@ final class PrefixMutants {
                         .caughtByUnitTest(INSTALLING + "aLeaderReplacesNothing"),
                 Mutant.of(
                                 "snapshot of the past installed",
-                                "rule Machine 1",
+                                "applying",
                                 "a state replaces one that is ahead of it")
                         .patch(
                                 PREFIX,
@@ -138,7 +138,7 @@ final class PrefixMutants {
         return List.of(
                 Mutant.of(
                                 "snapshot ahead of the log not adopted",
-                                "rule Machine 2",
+                                "recovery",
                                 "the Machine starts where the log does not go on")
                         .patch(
                                 STARTING_POINT,
@@ -148,17 +148,17 @@ final class PrefixMutants {
                                 MODEL + "StartingPointTest#aSnapshotAheadOfTheLogIsAdoptedBeforeAnythingElse"),
                 Mutant.of(
                                 "snapshot adopted although the log covers it",
-                                "rule Machine 2",
+                                "recovery",
                                 "what was acknowledged behind the snapshot is thrown away at a start")
                         .patch(STARTING_POINT, "if (covers(journal, last)) {", "if (last.equals(journal.base())) {")
                         .caughtBy("COMMITTED_IS_DURABLE", "LEADER_COMPLETENESS", "LIVENESS", "CORE"),
-                Mutant.of("starts anew when the state is lost", "rule Machine 2", "entries are folded into nothing")
+                Mutant.of("starts anew when the state is lost", "recovery", "entries are folded into nothing")
                         .patch(
                                 STARTING_POINT,
                                 "State state = base.equals(EntryId.NONE) ? State.INITIAL : State.LOST;",
                                 "State state = State.INITIAL;")
                         .caughtBy("CORE: The Machine starts at"),
-                Mutant.of("base without the ballot", "[A1]", "deleted records take the vote with them")
+                Mutant.of("base without the ballot", "journal order", "deleted records take the vote with them")
                         .patch(
                                 "core/model/LastBallot.java",
                                 "base.members(), last, base.last()",
@@ -166,7 +166,7 @@ final class PrefixMutants {
                         .caughtBy("CORE: no ballot above", "NEVER_FORGETS", "TERM_NEVER_FALLS", "ONE_VOTE"),
                 Mutant.of(
                                 "replay compares what was kept",
-                                "[A2]",
+                                "snapshot installation",
                                 "what the entry at the base is decides anew whether the suffix stays")
                         .patch(
                                 "core/model/Replay.java",
@@ -175,7 +175,7 @@ final class PrefixMutants {
                                         + " if (kept == null || at < 0 || at >= entries.size()"
                                         + " || !entries.get(at).id().equals(base)) {")
                         .caughtByUnitTest(MODEL + "ReplayTest#replayDoesNotJudgeTheBaseOfAnInstalledSnapshotAnew"),
-                Mutant.of("journal deleted one record too far", "rule Store 4", "a record goes that still counts")
+                Mutant.of("journal deleted one record too far", "compaction", "a record goes that still counts")
                         .patch(
                                 "core/model/JournalPrefix.java",
                                 "live == null ? sequence : Math.min(live.sequence(), sequence)) - 1;",

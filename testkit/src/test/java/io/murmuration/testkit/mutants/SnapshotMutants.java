@@ -27,27 +27,27 @@ final class SnapshotMutants {
                         .caughtBy("SNAPSHOT_FIRST"),
                 Mutant.of(
                                 "Log may install before the snapshot is saved",
-                                "rule Machine 6",
+                                "snapshots",
                                 "the log rests on a snapshot that a crash takes away")
                         .patch(SNAPSHOTS, "saves.add(job); saveNext();", "saves.add(job); saveNext(); intake.stored();")
                         .caughtBy("SNAPSHOT_FIRST"),
-                Mutant.of("older snapshot deleted before it is covered", "[B5]", "nothing is left if the newest is bad")
+                Mutant.of("older snapshot deleted before it is covered", "snapshot contents", "nothing is left if the newest is bad")
                         .patch(SNAPSHOTS, "if (index < covered) {", "if (true) { covered = Math.max(covered, index);")
                         .caughtByUnitTest(TESTS + "deletesOldOnesOnlyOnceTheLogCoversANewerOneThatIsDurable"),
-                Mutant.of("newest deleted", "[B5]", "what the log covers goes although nothing newer is durable")
+                Mutant.of("newest deleted", "snapshot contents", "what the log covers goes although nothing newer is durable")
                         .patch(SNAPSHOTS, "Math.min(covered, newest.id().index())", "covered + 1")
                         .caughtByUnitTest(TESTS + "deletesOldOnesOnlyOnceTheLogCoversANewerOneThatIsDurable"),
-                Mutant.of("Machine not told of a failure", "rule Machine 6", "no other snapshot is ever taken")
+                Mutant.of("Machine not told of a failure", "snapshots", "no other snapshot is ever taken")
                         .patch(SNAPSHOTS, "takeEnded(index, false);", "")
                         .caughtByUnitTest(TESTS + "letsTheMachineGoOnWhenItsSnapshotFails"),
-                Mutant.of("saved over a durable one", "rule Machine 6", "a failure would delete what is durable")
+                Mutant.of("saved over a durable one", "snapshots", "a failure would delete what is durable")
                         .patch(
                                 SNAPSHOTS,
                                 "if (!holds(index)) { out.emit(new Effect.Save",
                                 "if (true) { out.emit(" + "new Effect.Save")
                         .patch(SNAPSHOTS, "return; } durable(saves.ended(index)); }", "return; } }")
                         .caughtByUnitTest(TESTS + "savesNothingAtAnIndexThatItHoldsAlready"),
-                Mutant.of("served although it is not the newest", "[C7]", "what was deleted is answered with silence")
+                Mutant.of("served although it is not the newest", "snapshot transfer", "what was deleted is answered with silence")
                         .patch(
                                 "core/snapshot/Serving.java",
                                 "if (!id.equals(loading) && (newest == null || !id.equals(newest.id()))) {",
@@ -58,15 +58,15 @@ final class SnapshotMutants {
 
     static List<Mutant> pulling() {
         return List.of(
-                Mutant.of("chunks of two snapshots mixed", "[C7]", "a piece of another snapshot is taken for the next")
+                Mutant.of("chunks of two snapshots mixed", "snapshot transfer", "a piece of another snapshot is taken for the next")
                         .patch(PULL, "&& held.id().equals(chunk.id())", "")
                         .caughtByUnitTest(TESTS + "ignoresLateDoubledAndForeignChunks"),
-                Mutant.of("chunk taken twice", "[C7]", "a doubled piece is taken for the next")
+                Mutant.of("chunk taken twice", "snapshot transfer", "a doubled piece is taken for the next")
                         .patch(PULL, "&& chunk.offset() == received", "")
                         .caughtByUnitTest(TESTS + "ignoresLateDoubledAndForeignChunks"),
                 Mutant.of(
                                 "chunk taken twice and checksum not compared",
-                                "[C7]",
+                                "snapshot transfer",
                                 "a state is made of bytes at wrong places")
                         .patch(PULL, "&& chunk.offset() == received", "")
                         .patch(
@@ -76,40 +76,40 @@ final class SnapshotMutants {
                         .patch(INTAKE, "} else if (current.intact()) {", "} else if (current.complete()) {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.snapshot.SnapshotsWalkTest#endsWithTheRightBytesAndNeverMixes"),
-                Mutant.of("checksum not compared", "rule Machine 6", "a damaged snapshot is installed")
+                Mutant.of("checksum not compared", "snapshots", "a damaged snapshot is installed")
                         .patch(INTAKE, "} else if (current.intact()) {", "} else if (current.complete()) {")
                         .caughtByUnitTest(TESTS + "throwsAwayWhatHasAWrongChecksum"),
-                Mutant.of("resumes at the beginning", "rule Machine 6", "what has come is asked for again and again")
+                Mutant.of("resumes at the beginning", "snapshots", "what has come is asked for again and again")
                         .patch(
                                 INTAKE,
                                 "new SnapshotPull(current.id(), current.received())",
                                 "new SnapshotPull(current.id(), 0)")
                         .from(70)
                         .caughtBy("LIVENESS"),
-                Mutant.of("what is lost is not asked for again", "rule Machine 6", "a pull ends with a lost message")
+                Mutant.of("what is lost is not asked for again", "snapshots", "a pull ends with a lost message")
                         .patch(
                                 INTAKE,
                                 "} else if (Deadline.due(current.askAgainAt(), now)) {",
                                 "} else if (Deadline.due(current.askAgainAt(), now) && current.received() < 0) {")
                         .caughtByUnitTest(TESTS + "asksAgainAtItsOffsetWhenNothingComesAndWaitsLongerEachTime"),
-                Mutant.of("newer offer interrupts a pull", "[C7]", "a busy leader's snapshots chase each other")
+                Mutant.of("newer offer interrupts a pull", "snapshot transfer", "a busy leader's snapshots chase each other")
                         .patch(
                                 INTAKE,
                                 "if (offer.id().holder().node().equals(self.node()) || busy(now)) {",
                                 "if (offer.id().holder().node().equals(self.node())) {")
                         .caughtByUnitTest(TESTS + "ignoresOtherOffersWhileItMakesProgress"),
-                Mutant.of("gone is not heard", "[C7]", "a follower waits for a snapshot that was deleted")
+                Mutant.of("gone is not heard", "snapshot transfer", "a follower waits for a snapshot that was deleted")
                         .patch(
                                 INTAKE,
                                 "if (current == null || current.phase() != Pull.Phase.BYTES",
                                 "if (current == null || current.received() >= 0")
                         .caughtByUnitTest(TESTS + "startsAnewAtZeroWhenTheHolderNoLongerHasIt"),
-                Mutant.of("decoded is not what was offered", "rule Machine 6", "another entry than offered is believed")
+                Mutant.of("decoded is not what was offered", "snapshots", "another entry than offered is believed")
                         .patch(INTAKE, "if (!last.equals(held.last())) {", "if (last.index() < 0) {")
                         .caughtByUnitTest(TESTS + "refusesWhatDecodesToAnotherEntryThanOffered"),
                 Mutant.of(
                                 "seed that does not reach",
-                                "rule Machine 2",
+                                "recovery",
                                 "a state is taken that the log does not go on" + " from")
                         .patch(
                                 SNAPSHOTS,
@@ -118,7 +118,7 @@ final class SnapshotMutants {
                         .caughtByUnitTest(TESTS + "asksTheOthersInTurnForAStateUntilOneIsInstalled"),
                 Mutant.of(
                                 "nobody takes one for who has none",
-                                "rule Machine 2",
+                                "recovery",
                                 "a replica without a state waits" + " for the next snapshot")
                         .patch(
                                 SNAPSHOTS,

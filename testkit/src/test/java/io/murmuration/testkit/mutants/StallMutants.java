@@ -13,26 +13,26 @@ final class StallMutants {
 
     static List<Mutant> resigning() {
         return List.of(
-                Mutant.of("stalled disk not noticed", "rule Election 8", "a leader that can write nothing leads on")
+                Mutant.of("stalled disk not noticed", "stalls", "a leader that can write nothing leads on")
                         .patch(PULSES, "return disk.longerThan(STALL_TIMEOUTS * timeout, now);", "return false;")
                         .inWorldsWith("STALLED_DISK")
                         .caughtBy("PROMPT_RESIGNATION"),
-                Mutant.of("hung fold not noticed", "rule Election 8", "a leader that answers nobody leads on")
+                Mutant.of("hung fold not noticed", "stalls", "a leader that answers nobody leads on")
                         .patch(
                                 PULSES,
                                 "return hangs(machine, now) || fold.longerThan(STALL_TIMEOUTS * timeout, now);",
                                 "return false;")
                         .inWorldsWith("HUNG_FOLD")
                         .caughtBy("PROMPT_RESIGNATION"),
-                Mutant.of("hung Log not noticed", "rule Election 8", "a leader that takes nothing leads on")
+                Mutant.of("hung Log not noticed", "stalls", "a leader that takes nothing leads on")
                         .patch(PULSES, "return hangs(log, now);", "return false;")
                         .inWorldsWith("HUNG_LOG")
                         .caughtBy("PROMPT_RESIGNATION"),
-                Mutant.of("grey path not noticed", "rule Election 8", "a leader that reaches nobody's log leads on")
+                Mutant.of("grey path not noticed", "stalls", "a leader that reaches nobody's log leads on")
                         .patch(PULSES, "return majority.longerThan(GREY_TIMEOUTS * timeout, now);", "return false;")
                         .inWorldsWith("GREY_PATH")
                         .caughtBy("PROMPT_RESIGNATION"),
-                Mutant.of("movement does not count", "rule Election 8", "a slow disk makes a leader resign")
+                Mutant.of("movement does not count", "stalls", "a slow disk makes a leader resign")
                         .patch(PULSES, "if (!waits || reached != index) {", "if (!waits) {")
                         .inWorldsWith("STEADY_DISK")
                         .caughtBy("STEADY_LEADER"));
@@ -40,7 +40,7 @@ final class StallMutants {
 
     static List<Mutant> leading() {
         return List.of(
-                Mutant.of("nobody is preferred", "rule Election 8", "who should lead never does")
+                Mutant.of("nobody is preferred", "stalls", "who should lead never does")
                         .patch(
                                 "core/election/Preference.java",
                                 "return long2T ? Optional.ofNullable(preferred) : Optional.empty();",
