@@ -359,7 +359,7 @@ final class GroupActor<S> {
             PeerShell shell = new PeerShell(Objects.requireNonNull(joined), context.getSelf(), gateway, notices);
             peers = shell;
             Halt halt = journal.metadata().halt() != null ? journal.metadata().halt() : pendingHalt;
-            if (halt != null && halts(shell, shell.prepareHalt(journal, halt))) {
+            if (halt != null && halts(shell, shell.prepareHalt(from.point(), halt))) {
                 keepTicking();
                 return;
             }
@@ -372,7 +372,7 @@ final class GroupActor<S> {
 
         /** Returns false if an operator has lifted a halt that has left no trace in the journal. */
         private boolean halts(PeerShell shell, HaltedReplica halted) {
-            boolean lifted = settings.keptHistories().contains(halted.token());
+            boolean lifted = halted.mayResume() && settings.keptHistories().contains(halted.token());
             List<StoreRecord> records =
                     lifted ? halted.resume(System.nanoTime(), System.currentTimeMillis()) : halted.records();
             if (!records.isEmpty()) {

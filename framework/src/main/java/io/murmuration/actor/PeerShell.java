@@ -10,6 +10,7 @@ import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.StartingPoint;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -42,8 +43,8 @@ final class PeerShell implements PeerPort {
         monitor = new PeerMonitor(replica.self(), journal, timeout(), probes, this, System.nanoTime());
     }
 
-    HaltedReplica prepareHalt(Recovered journal, Halt halt) {
-        return new HaltedReplica(replica.self(), journal, halt, timeout(), this, System.nanoTime());
+    HaltedReplica prepareHalt(StartingPoint point, Halt halt) {
+        return new HaltedReplica(replica.self(), point, halt, timeout(), this, System.nanoTime());
     }
 
     /** The replica does not run, and every request fails with the reason. */

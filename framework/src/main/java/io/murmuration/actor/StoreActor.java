@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * The replica's one persistent actor: the only writer of its journal. Records are written in the
- * order in which they were handed over, whoever hands them over; {@link StoreMessage.Written} leaves only after the
- * journal has said that the write is durable.
+ * The replica's one persistent actor: the only writer of its journal. Records are written in the order in which they
+ * were handed over, whoever hands them over; {@link StoreMessage.Written} leaves only after the journal has said that
+ * the write is durable.
  *
  * <p>A classic actor behind a typed face: {@code persistAllAsync} goes on accepting while a write is in flight, and
  * events can be deleted up to a chosen point; the typed {@code EventSourcedBehavior} can do neither. It is never

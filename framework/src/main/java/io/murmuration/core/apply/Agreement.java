@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this replica has folded what the group has folded; mutable. Each member reports what its outcomes hash
- * to at the same indices, to all others; each judges itself alone, the leader like any other. Who differs from what a
+ * Whether this replica has folded what the group has folded; mutable. Each member reports what its outcomes hash to at
+ * the same indices, to all others; each judges itself alone, the leader like any other. Who differs from what a
  * majority of the voters reported stops; while no value has a majority, nobody stops. A report may be lost: the next
  * one of the epoch says as much, since values are chained.
  *

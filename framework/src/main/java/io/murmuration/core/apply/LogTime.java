@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The time that the log tells, which is the same on every node and at every replay. It never runs
- * backwards, whatever the leaders' clocks do, and its {@code elapsed} part neither jumps nor stands still: what
- * expires by it would never do so behind a clock that was an hour ahead and was set right.
+ * The time that the log tells, which is the same on every node and at every replay. It never runs backwards, whatever
+ * the leaders' clocks do, and its {@code elapsed} part neither jumps nor stands still: what expires by it would never
+ * do so behind a clock that was an hour ahead and was set right.
  *
  * @param millis the highest stamp so far, milliseconds since 1970; 0 before the first entry
  * @param elapsedMillis the sum of the steps of the leaders' clocks, each counted as at most {@link #STEP_MILLIS_MAX}

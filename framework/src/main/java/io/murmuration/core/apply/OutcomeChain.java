@@ -5,9 +5,9 @@ import io.murmuration.core.model.EntryId;
 import java.util.zip.CRC32C;
 
 /**
- * A hash over what was applied, each value chained to the one before; mutable, on the hot path.
- * Equal at an index on all nodes of one shape as long as they fold alike. It finds mistakes, not malice: 64 bits mixed
- * fast, a CRC32C for bytes, nothing cryptographic.
+ * A hash over what was applied, each value chained to the one before; mutable, on the hot path. Equal at an index on
+ * all nodes of one shape as long as they fold alike. It finds mistakes, not malice: 64 bits mixed fast, a CRC32C for
+ * bytes, nothing cryptographic.
  *
  * <p>It starts anew with each epoch, for everybody at the same indices. Within an epoch two that differ once stay
  * different, so that a lost report is covered by the next one; and what an upgrade did to it is over with the epoch.

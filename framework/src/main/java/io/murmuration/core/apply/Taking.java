@@ -1,9 +1,6 @@
 package io.murmuration.core.apply;
 
-/**
- * When a snapshot is taken; mutable. By bytes of log since the last one, or on request, and never
- * two at a time.
- */
+/** When a snapshot is taken; mutable. By bytes of log since the last one, or on request, and never two at a time. */
 final class Taking {
     private static final long NONE = 0;
 

@@ -17,12 +17,13 @@ import org.jspecify.annotations.Nullable;
  * The client's side of one session at a time (§8, thesis 6.3): "The solution is for clients to assign unique serial
  * numbers to every command." Mutable. A command that has left keeps its session and serial whatever is retried; <em>not
  * applied</em> is said of it only if no copy left or each one that left was surely refused. A session lives as long as
- * this life of the Gateway, and if the Machine no longer knows it, the next one belongs to a new life. Commands
- * that were surely not applied are then retried in the new session, in the order in which they were asked.
+ * this life of the Gateway, and if the Machine no longer knows it, the next one belongs to a new life. Commands that
+ * were surely not applied are then retried in the new session, in the order in which they were asked.
  */
 final class Commands {
     /**
-     * How far serials that leave may run ahead of the lowest unanswered one: the replies that the Machine must remember. Those behind it wait here.
+     * How far serials that leave may run ahead of the lowest unanswered one: the replies that the Machine must
+     * remember. Those behind it wait here.
      */
     static final int WINDOW = 1_024;
     /** How many commands may follow an unanswered one. */

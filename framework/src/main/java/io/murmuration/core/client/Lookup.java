@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How a node without a replica learns which group goes by a name, and who belongs to it: it asks other nodes whether
- * they have ever taken part, as founders do, and never says anything of itself that could found a group. Mutable.
- * It goes on asking now and then, so that members that moved on are followed; another group of the same name is only
- * taken when nobody has known the former one for {@link #FORGET} T.
+ * they have ever taken part, as founders do, and never says anything of itself that could found a group. Mutable. It
+ * goes on asking now and then, so that members that moved on are followed; another group of the same name is only taken
+ * when nobody has known the former one for {@link #FORGET} T.
  */
 public final class Lookup {
     /** So many nodes are asked at once. */

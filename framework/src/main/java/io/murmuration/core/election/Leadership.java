@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * One leadership of one term: rounds of heartbeats, check-quorum, and reads that wait for a round (§5.2, thesis 6.2 and
  * 6.4). Mutable.
  *
- * <p>Replies count only from an (id, incarnation) among the members, for majorities only from voters. A peer
- * silent for T gets one heartbeat each T/2, since the transport queues whatever is sent and delivers it late.
+ * <p>Replies count only from an (id, incarnation) among the members, for majorities only from voters. A peer silent for
+ * T gets one heartbeat each T/2, since the transport queues whatever is sent and delivers it late.
  *
  * <p>Last, applied, health and priority of each follower arrive by its heartbeat replies; whether one of them should
  * lead instead is {@link Succession}'s business. With a {@link Lease} a read waits for no round.
@@ -168,8 +168,8 @@ final class Leadership {
 
     /**
      * A read waits for a round that starts from now on: at once if none is under way, else the next, which starts when
-     * this one is confirmed or T/10 has passed. Under a lease, which is looked at after the
-     * read's index was taken, it waits for nothing.
+     * this one is confirmed or T/10 has passed. Under a lease, which is looked at after the read's index was taken, it
+     * waits for nothing.
      */
     void confirm(String asker, UUID life, long id, long index, long now) {
         // Also where it need not wait: somebody asks, and the lease is to hold for the next one, too.

@@ -7,9 +7,9 @@ import java.util.ArrayDeque;
  *
  * <p>Whoever answers a heartbeat votes for nobody else for T after it came, and it came after it was sent. So the lease
  * runs from the <em>sending</em> of the latest round that a majority has answered, T less what clocks may drift. It is
- * void when the members change, until a round that started afterwards is confirmed; and there is none for the rest
- * of the term once this node has told somebody to campaign, since such a candidate is voted for at once. Before
- * the first commit of the term Log asks for no read to be confirmed, so it needs no rule here.
+ * void when the members change, until a round that started afterwards is confirmed; and there is none for the rest of
+ * the term once this node has told somebody to campaign, since such a candidate is voted for at once. Before the first
+ * commit of the term Log asks for no read to be confirmed, so it needs no rule here.
  */
 final class Lease {
     /** Rounds start one at a time or each T/10, and a leader without an answer for 2 T is none: these are plenty. */

@@ -3,8 +3,8 @@ package io.murmuration.core.election;
 import io.murmuration.core.model.EntryId;
 
 /**
- * Whether this node's own Log, disk and Machine get on, and what they said last. Mutable.
- * What is kept here goes into heartbeat replies and decides who should rather lead: no vote is decided on it.
+ * Whether this node's own Log, disk and Machine get on, and what they said last. Mutable. What is kept here goes into
+ * heartbeat replies and decides who should rather lead: no vote is decided on it.
  *
  * <p>A stall is a pulse that is unanswered for {@link #STALL_TIMEOUTS} T, or something that waits for so long while
  * nothing moves. Any movement is progress, however slow: a disk that takes 3 T for each write is no stall. Time in

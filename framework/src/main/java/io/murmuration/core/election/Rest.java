@@ -1,7 +1,8 @@
 package io.murmuration.core.election;
 
 /**
- * How long this node, of its own accord, hands leadership over to nobody: "at most one handover in 10 x T", whatever the cause and across terms. Mutable. Orders of operators do not ask it.
+ * How long this node, of its own accord, hands leadership over to nobody: "at most one handover in 10 x T", whatever
+ * the cause and across terms. Mutable. Orders of operators do not ask it.
  */
 final class Rest {
     /** In election time-outs. */

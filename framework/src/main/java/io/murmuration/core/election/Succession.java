@@ -10,8 +10,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is to lead after this leader, and when (thesis 3.10). Mutable, one for each
- * leadership.
+ * Who is to lead after this leader, and when (thesis 3.10). Mutable, one for each leadership.
  *
  * <p>Log brings the successor level first, so that nothing is lost, unless it is Log or its disk that hangs. Then, and
  * if nothing reaches a majority, the successor is told to campaign as it is. If there is nobody who could win, this

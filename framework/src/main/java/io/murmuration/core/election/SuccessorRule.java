@@ -8,9 +8,9 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * Who may take over. A voter that was heard within T and is well; whoever is told to
- * campaign without being brought level first must also be able to win without this node's vote, which its disk or its
- * longer log denies: a leader is never thrown out for nobody.
+ * Who may take over. A voter that was heard within T and is well; whoever is told to campaign without being brought
+ * level first must also be able to win without this node's vote, which its disk or its longer log denies: a leader is
+ * never thrown out for nobody.
  */
 final class SuccessorRule {
     private SuccessorRule() {}

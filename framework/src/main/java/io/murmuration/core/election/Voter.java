@@ -97,8 +97,7 @@ final class Voter {
 
     /**
      * Rule 10: a voter that was restarted has forgotten what it promised to the last leader's lease, so it keeps silent
-     * for one election time-out. Who is the only voter by members that are not committed has made that promise
-     * too.
+     * for one election time-out. Who is the only voter by members that are not committed has made that promise too.
      */
     boolean inGrace(long now) {
         return restarted && now - startedAt < desk.timeout;

@@ -6,8 +6,8 @@ import java.util.TreeSet;
 
 /**
  * The nodes that are known and are no founders; mutable. Members change, so they may know a group that no founder knows
- * any more: "no node that can be asked knows the group". Who does not answer for three rounds of
- * asking cannot be asked.
+ * any more: "no node that can be asked knows the group". Who does not answer for three rounds of asking cannot be
+ * asked.
  */
 final class Contacts {
     private static final int ROUNDS = 3;

@@ -13,6 +13,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.StoreRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ public final class HaltedReplica {
     private final Recovered journal;
     private final Members members;
     private final EntryId last;
+    private final boolean hasState;
     private final long timeout;
     private final PeerPort port;
     private final Map<String, FoundingRpc.Forked> reports = new TreeMap<>();
@@ -52,13 +54,15 @@ public final class HaltedReplica {
      * Halts a replica whose actors are not running.
      *
      * @param self the replica
-     * @param recovered its journal, which must name a group
+     * @param point its journal, which must name a group, and whether it has a state
      * @param halt the reason
      * @param timeoutNanos T
      * @param port performs the effects
      * @param now the monotonic clock
      */
-    public HaltedReplica(Peer self, Recovered recovered, Halt halt, long timeoutNanos, PeerPort port, long now) {
+    public HaltedReplica(Peer self, StartingPoint point, Halt halt, long timeoutNanos, PeerPort port, long now) {
+        Recovered recovered = point.recovered();
+        this.hasState = point.state() != StartingPoint.State.LOST;
         this.self = self;
         this.group = Objects.requireNonNull(recovered.group(), "A halted replica has a group.");
         this.journal = recovered.withoutEntries();
@@ -91,6 +95,11 @@ public final class HaltedReplica {
         String state = group + " " + self.incarnation() + " " + last;
         UUID hash = UUID.nameUUIDFromBytes(state.getBytes(StandardCharsets.UTF_8));
         return self.node() + "-" + HexFormat.of().toHexDigits((int) hash.getLeastSignificantBits());
+    }
+
+    /** {@return whether the token is offered and accepted: a history is kept only on a voter that has its state} */
+    public boolean mayResume() {
+        return halt instanceof Halt.Duplicate || (hasState && members.votes(self));
     }
 
     /**
@@ -137,7 +146,7 @@ public final class HaltedReplica {
         }
         Map<String, FoundingRpc.Forked> all = new TreeMap<>(reports);
         all.put(self.node(), report((Halt.Fork) halt));
-        return Sentences.fork(self.node(), (Halt.Fork) halt, all, continuedBy, members.votes(self) ? token() : null);
+        return Sentences.fork(self.node(), (Halt.Fork) halt, all, continuedBy, mayResume() ? token() : null);
     }
 
     /**

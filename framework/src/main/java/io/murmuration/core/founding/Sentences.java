@@ -91,8 +91,8 @@ final class Sentences {
                 ? continuedBy
                         + " continues the group without this node. Remove this replica's data, and add the node again."
                 : token == null
-                        ? "This node does not vote. Choose a voter's history; then remove this"
- + " replica's data, and add it again."
+                        ? "This node has no vote or no state. Choose another's history; then remove this"
+                                + " replica's data, and add it again."
                         : "To keep the history of " + self + ", restart it with murmuration.keep-history = " + token
                                 + ", remove the data of the other replicas, and add them again.";
         return String.format(

@@ -33,6 +33,9 @@ final class Follower {
      */
     static final int TYPES_TIMEOUTS = 20;
 
+    /** The same while this node allows a higher feature level, whose activation a lost announcement holds back. */
+    static final int PENDING_LEVEL_TIMEOUTS = 4;
+
     private final LogState state;
     private final long term;
     private final ArrayList<Waiting> waiting = new ArrayList<>();
@@ -254,7 +257,11 @@ final class Follower {
     private void announce(String node, long now) {
         announced = true;
         if (!state.announcement().isEmpty()) {
-            typesAt = now + TYPES_TIMEOUTS * state.settings().timeoutNanos();
+            boolean pending = state.settings().capabilities().featureLevel()
+                    > state.members().featureLevel();
+            typesAt = now
+                    + (pending ? PENDING_LEVEL_TIMEOUTS : TYPES_TIMEOUTS)
+                            * state.settings().timeoutNanos();
             send(node, new LogRpc.TypesKnown(term, 0, state.announcement()));
         }
     }

@@ -6,9 +6,8 @@ import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
 import java.util.ArrayDeque;
 
 /**
- * Which records of a journal are needed no more; mutable. A base repeats whatever stood before it
- * but for entries, so all records before the first one that still holds a live entry behind the base can go, and never
- * the base itself.
+ * Which records of a journal are needed no more; mutable. A base repeats whatever stood before it but for entries, so
+ * all records before the first one that still holds a live entry behind the base can go, and never the base itself.
  */
 public final class JournalPrefix {
     private static final long UNKNOWN = -1;

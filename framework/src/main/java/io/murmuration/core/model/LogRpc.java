@@ -115,8 +115,8 @@ public sealed interface LogRpc extends Rpc {
     record SnapshotOffer(long term, long sequence, SnapshotRpc.Held snapshot) implements LogRpc {}
 
     /**
-     * The follower does not hold what it had acknowledged: it is neither fed nor counted in this term. Said again
-     * as long as that is so, since the follower may be restarted; never answered.
+     * The follower does not hold what it had acknowledged: it is neither fed nor counted in this term. Said again as
+     * long as that is so, since the follower may be restarted; never answered.
      *
      * @param term the leader's term
      * @param sequence the leader's count of messages to this follower in this term

@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a replica's journal, record by record in its order, into what the replica knew; mutable. A journal whose records do not fit together is damaged, and is refused: nothing is guessed, nothing is cut away.
+ * Reads a replica's journal, record by record in its order, into what the replica knew; mutable. A journal whose
+ * records do not fit together is damaged, and is refused: nothing is guessed, nothing is cut away.
  */
 public final class Replay {
     private @Nullable UUID incarnation;
@@ -162,9 +163,7 @@ public final class Replay {
         entries.subList(0, dropped).clear();
     }
 
-    /**
-     * What was kept behind a snapshot was decided when it was installed; replay obeys and decides nothing anew.
-     */
+    /** What was kept behind a snapshot was decided when it was installed; replay obeys and decides nothing anew. */
     private void keep(@Nullable EntryId kept) {
         if (kept == null) {
             entries.clear();

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * From where a replica goes on, given what its journal and its newest snapshot say. A snapshot
- * that the log does not cover is adopted: it was taken, or pulled, and became durable before the record that says so.
+ * From where a replica goes on, given what its journal and its newest snapshot say. A snapshot that the log does not
+ * cover is adopted: it was taken, or pulled, and became durable before the record that says so.
  *
  * @param recovered what Election and Log start from
  * @param state where the Machine starts

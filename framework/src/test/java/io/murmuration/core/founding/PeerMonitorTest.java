@@ -15,6 +15,7 @@ import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
+import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.StoreRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,7 +178,8 @@ class PeerMonitorTest {
     @Test
     void aTokenFitsOneReplicaAndMakesItTheOnlyMember() {
         Recovered journal = journal(members("n1", "n2"), members("n1", "n2"));
-        HaltedReplica halted = new HaltedReplica(peer("n1"), journal, FORK, T, port, 0);
+        StartingPoint point = new StartingPoint(journal, StartingPoint.State.SNAPSHOT, List.of());
+        HaltedReplica halted = new HaltedReplica(peer("n1"), point, FORK, T, port, 0);
         halted.on(peer("n2"), OWN, new FoundingRpc.Forked(new Halt.Fork(2, "Earlier."), new EntryId(30, 4), 0x1234));
 
         Replay replay = new Replay();
@@ -192,8 +194,18 @@ class PeerMonitorTest {
 
         assertThat(halted.sentence())
                 .contains("from index 2 to 30", "n1 ends at 9@3; n2 ends at 30@4 on branch 1234", halted.token());
-        assertThat(halted.token()).isNotEqualTo(new HaltedReplica(peer("n2"), journal, FORK, T, port, 0).token());
+        assertThat(halted.token()).isNotEqualTo(new HaltedReplica(peer("n2"), point, FORK, T, port, 0).token());
         assertThat(replay.result().members()).isEqualTo(members("n1").withFeatureLevel(FeatureLevel.LINEAGE));
         assertThat(replay.result().commit()).isEqualTo(10);
+    }
+
+    @Test
+    void aReplicaWithoutAStateCannotBeChosen() {
+        StartingPoint point = StartingPoint.withoutState(journal(members("n1", "n2"), members("n1", "n2")));
+
+        HaltedReplica halted = new HaltedReplica(peer("n1"), point, FORK, T, port, 0);
+
+        assertThat(halted.mayResume()).isFalse();
+        assertThat(halted.sentence()).doesNotContain("keep-history");
     }
 }

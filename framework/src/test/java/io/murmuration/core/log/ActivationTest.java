@@ -129,6 +129,18 @@ class ActivationTest {
     }
 
     @Test
+    void repeatsALostAnnouncementSoon() {
+        ReplicatedLog log = log("a", THREE, 1);
+        LogRpc probe = Logs.append(TERM, 1, EntryId.NONE, List.of(), 0);
+        log.receive(peer("l"), probe, 0);
+
+        assertThat(sent(log.receive(peer("l"), probe, T), "l", TypesKnown.class))
+                .isEmpty();
+        assertThat(sent(log.receive(peer("l"), probe, 4 * T), "l", TypesKnown.class))
+                .hasSize(1);
+    }
+
+    @Test
     void activatesAloneAtOnce() {
         assertThat(level(leader(Logs.members("l"), 1))).isOne();
         assertThat(level(leader(Logs.members("l"), 0))).isZero();

@@ -109,7 +109,9 @@ final class Incident {
         if (isHalted(restored)) {
             restartAll();
             await(() -> voters.stream().allMatch(this::isHalted), "a restart lifts the halt");
-            keepHistoryOf(random.pick(voters));
+            keepHistoryOf(random.pick(voters.stream()
+                    .filter(node -> Objects.requireNonNull(node.halted()).mayResume())
+                    .toList()));
         }
     }
 

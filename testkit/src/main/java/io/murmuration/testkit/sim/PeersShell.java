@@ -9,6 +9,7 @@ import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.StartingPoint;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -41,8 +42,14 @@ final class PeersShell implements PeerPort {
         return monitor;
     }
 
-    HaltedReplica haltFor(Halt halt) {
-        halted = new HaltedReplica(self, journal, halt, node.host().timeout(), this, node.nanos());
+    HaltedReplica haltFor(Halt halt, StartingPoint.State state) {
+        halted = new HaltedReplica(
+                self,
+                new StartingPoint(journal, state, List.of()),
+                halt,
+                node.host().timeout(),
+                this,
+                node.nanos());
         return halted;
     }
 

@@ -283,7 +283,7 @@ final class SimReplica implements Founding.Port {
     }
 
     private void halt(HaltedReplica halted) {
-        if (halted.token().equals(node.startup().keptHistory())) {
+        if (halted.mayResume() && halted.token().equals(node.startup().keptHistory())) {
             node.haltLifted();
             writeAndRestart(halted.resume(node.nanos(), node.millis()));
         } else {
@@ -326,7 +326,7 @@ final class SimReplica implements Founding.Port {
         peers = new PeersShell(node, peer, found);
         Halt halt = found.metadata().halt() != null ? found.metadata().halt() : node.pendingHalt();
         if (halt != null) {
-            halt(peers.haltFor(halt));
+            halt(peers.haltFor(halt, begin.state()));
         } else {
             run(joined, peer, members, found);
         }

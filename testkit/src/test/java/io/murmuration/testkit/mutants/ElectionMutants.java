@@ -41,7 +41,10 @@ final class ElectionMutants {
                                 "ballot.votedFor() == null || ballot.votedFor().equals(candidate);",
                                 "true;")
                         .caughtBy("ONE_VOTE", "BALLOT_FIRST", "ELECTION_SAFETY"),
-                Mutant.of("second ballot of a term lost in replay", "journal order", "a vote does not beat none in a replay")
+                Mutant.of(
+                                "second ballot of a term lost in replay",
+                                "journal order",
+                                "a vote does not beat none in a replay")
                         .patch("core/model/Ballot.java", "return votedFor != null ? this : other;", "return this;")
                         .caughtBy("NEVER_FORGETS", "ONE_VOTE", "ELECTION_SAFETY"),
                 Mutant.of("replay lowers the ballot", "journal order", "the lower of two terms wins in a replay")
@@ -125,7 +128,10 @@ final class ElectionMutants {
                                 "LEADER_COMPLETENESS",
                                 "STATE_MACHINE_SAFETY",
                                 "LIVENESS: there is no leader"),
-                Mutant.of("stranger's vote counted", "incarnations", "a vote counts whose (id, incarnation) is no member")
+                Mutant.of(
+                                "stranger's vote counted",
+                                "incarnations",
+                                "a vote counts whose (id, incarnation) is no member")
                         .patch(CAMPAIGN, "if (asked && members.votes(from)) {", "if (asked) {")
                         .patch(
                                 CAMPAIGN,
@@ -149,10 +155,7 @@ final class ElectionMutants {
                                 "CORE: At most one leader",
                                 "BALLOT_FIRST",
                                 "LIVENESS"),
-                Mutant.of(
-                                "higher term in a response ignored",
-                                "figure 2",
-                                "whoever is behind never learns the term")
+                Mutant.of("higher term in a response ignored", "figure 2", "whoever is behind never learns the term")
                         .patch(
                                 ROLES,
                                 "adoptIfHigher(message.term(), now, from.node()); inTerm",
@@ -204,7 +207,10 @@ final class ElectionMutants {
                                 "} else if (!leadership.hasQuorum(now)) {",
                                 "} else if (!leadership.hasQuorum(now) && false) {")
                         .caughtByUnitTest(TESTS + "LeadershipTest#leaderWithoutAMajorityStepsDownWithinTwoTimeouts"),
-                Mutant.of("no grace after a restart", "restart grace", "a restarted voter forgets what it promised to a lease")
+                Mutant.of(
+                                "no grace after a restart",
+                                "restart grace",
+                                "a restarted voter forgets what it promised to a lease")
                         .patch(VOTER, "return inGrace(now) || StickyRule", "return StickyRule")
                         .caughtByUnitTest(TESTS + "VotingTest#restartedVoterGrantsNothingAndAdoptsNothingForT"));
     }

@@ -13,11 +13,17 @@ final class GroupMutants {
 
     static List<Mutant> among() {
         return List.of(
-                Mutant.of("group of a message not looked at", "incarnations", "a group acts on what was said to another one")
+                Mutant.of(
+                                "group of a message not looked at",
+                                "incarnations",
+                                "a group acts on what was said to another one")
                         .patch(REPLICA, "(!open || !Objects.equals(wire.group(), id))", "!open")
                         .amongGroups(GROUPS)
                         .caughtBy("OWN_GROUP"),
-                Mutant.of("one incarnation for all beats", "incarnations", "heartbeats come from a stranger in all groups")
+                Mutant.of(
+                                "one incarnation for all beats",
+                                "incarnations",
+                                "heartbeats come from a stranger in all groups")
                         .patch(
                                 HEARTBEATS,
                                 "for (Beat beat : beats.beats()) {",

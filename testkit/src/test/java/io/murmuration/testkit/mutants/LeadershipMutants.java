@@ -26,7 +26,10 @@ final class LeadershipMutants {
                                 "follower.heardAt = now; if",
                                 "follower.heardAt = now; lease.answeredAt = now; if")
                         .caughtByUnitTest(LEASES + "leaseRunsFromTheSendingOfTheRoundNotFromItsAnswer"),
-                Mutant.of("lease kept when members change", "leases", "others than those who promised can elect a leader")
+                Mutant.of(
+                                "lease kept when members change",
+                                "leases",
+                                "others than those who promised can elect a leader")
                         .patch(LEADERSHIP, "lease.membersChanged();", "")
                         .caughtByUnitTest(LEASES + "leaseIsVoidWhenMembersChangeUntilARoundThatStartedAfterwards"),
                 Mutant.of("lease kept behind a hand-over", "leases", "the successor leads while the lease still holds")

@@ -120,10 +120,7 @@ final class LogMutants {
                                 "EntryId previous = state.tail().id(progress.next() - 1);",
                                 "EntryId previous = state.tail().id(progress.match());")
                         .caughtBy("CORE: that do not follow each other"),
-                Mutant.of(
-                                "no entry of the own term",
-                                "§8",
-                                "a new leader commits nothing until somebody asks")
+                Mutant.of("no entry of the own term", "§8", "a new leader commits nothing until somebody asks")
                         .patch(
                                 LEADER,
                                 "append(List.of(new Entry(new EntryId(noOp, term), at.millis(), new NoOp())),"
@@ -131,7 +128,10 @@ final class LogMutants {
                                 "")
                         .caughtByUnitTest(
                                 TESTS + "LogLeaderTest#beginsWithANoOpOfItsOwnTermSentInParallelWithItsOwnWrite"),
-                Mutant.of("hint below the commit index", "log matching", "the search goes back behind what is committed")
+                Mutant.of(
+                                "hint below the commit index",
+                                "log matching",
+                                "the search goes back behind what is committed")
                         .patch("core/log/HintRule.java", "first.index() >= commit ? first : tail.id(commit)", "first")
                         .caughtByUnitTest("io.murmuration.core.log.HintRuleTest#neverHintsBelowTheCommitIndex"));
     }
@@ -233,7 +233,10 @@ final class LogMutants {
 
     static List<Mutant> answers() {
         return List.of(
-                Mutant.of("not applied, says who steps down", "honest outcomes", "what was appended is said to be surely gone")
+                Mutant.of(
+                                "not applied, says who steps down",
+                                "honest outcomes",
+                                "what was appended is said to be surely gone")
                         .patch(
                                 PROPOSALS,
                                 "refuse(state, run.copy(), run.from(), run.until(), leader, false);",

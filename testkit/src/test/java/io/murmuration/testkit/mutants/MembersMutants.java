@@ -169,7 +169,10 @@ final class MembersMutants {
                 Mutant.of("joined without founders", "bootstrap", "a log begins without members, unlike all others")
                         .patch(FOUNDING, "return atZero.equals(Members.NONE) ? List.of() : persist(", "return persist(")
                         .caughtByUnitTest(FOUNDINGS + "nobodyJoinsWithoutTheMembersThatTheGroupWasFoundedWith"),
-                Mutant.of("founders dropped with the prefix", "compaction", "who joins later finds nobody who knows index 0")
+                Mutant.of(
+                                "founders dropped with the prefix",
+                                "compaction",
+                                "who joins later finds nobody who knows index 0")
                         .patch(PREFIX, "state.founded(), members,", "Members.NONE, members,")
                         .caughtByUnitTest(SNAPSHOTS + "theBaseNamesTheMembersInForceThere"),
                 Mutant.of(
@@ -178,7 +181,10 @@ final class MembersMutants {
                                 "the answers of one are taken for the other's")
                         .patch("core/log/Replication.java", "next, life * LIFE_SEQUENCES, now);", "next, 0, now);")
                         .caughtByUnitTest(STORIES + "whatOneLifeIsToldIsNotAnsweredByTheOther"),
-                Mutant.of("only the newer life spoken to", "incarnations", "a voter that is needed and there is not fed")
+                Mutant.of(
+                                "only the newer life spoken to",
+                                "incarnations",
+                                "a voter that is needed and there is not fed")
                         .patch(
                                 "core/log/Replication.java",
                                 "for (Peer peer : members.everyone().toList()) {",

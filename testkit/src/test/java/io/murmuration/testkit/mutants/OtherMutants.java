@@ -15,10 +15,7 @@ final class OtherMutants {
                 Mutant.of("recovered without a sync", "recovery", "what the last process wrote is taken for durable")
                         .patch("testkit/sim/SimDisk.java", "synced = count(); prefix", "prefix")
                         .caughtBy("NEVER_FORGETS", "BALLOT_FIRST"),
-                Mutant.of(
-                                "written said before the sync",
-                                "durability",
-                                "the Store acknowledges what a crash can lose")
+                Mutant.of("written said before the sync", "durability", "the Store acknowledges what a crash can lose")
                         .patch(
                                 "testkit/sim/StoreShell.java",
                                 "disk.write(write, node.lifeOf(Actor.STORE));",
@@ -134,7 +131,10 @@ final class OtherMutants {
                         .caughtByUnitTest(
                                 "io.murmuration.core.client.RenewalTest#saysUnknownOfWhatLeftInASessionThatHas"
                                         + "EndedAndWasNotAnswered"),
-                Mutant.of("lowest ahead of what is open", "sessions", "the Machine forgets what its caller still waits for")
+                Mutant.of(
+                                "lowest ahead of what is open",
+                                "sessions",
+                                "the Machine forgets what its caller still waits for")
                         .patch(
                                 COMMANDS,
                                 "search.asking(); long lowest = backlog.lowestOr(nextSerial);",
@@ -149,7 +149,10 @@ final class OtherMutants {
                                 "if (!opened.life().equals(life) || (session != 0 && !renewedBy(opened, now))) {",
                                 "if (session != 0) {")
                         .caughtBy("TRUE_ANSWER", "LIVENESS"),
-                Mutant.of("outcome of another life taken", "honest outcomes", "a serial is answered with what its namesake did")
+                Mutant.of(
+                                "outcome of another life taken",
+                                "honest outcomes",
+                                "a serial is answered with what its namesake did")
                         .patch(
                                 COMMANDS,
                                 "if (!outcomes.life().equals(life) || session == 0 || outcomes.session() != session) {",

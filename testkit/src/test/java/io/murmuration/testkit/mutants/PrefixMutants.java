@@ -94,10 +94,7 @@ final class PrefixMutants {
                         .patch("core/log/Feed.java", "if (ready) { throw", "if (ready && index != fed) { throw")
                         .from(20)
                         .caughtBy("CORE: cannot follow", "CORE: has started twice"),
-                Mutant.of(
-                                "restored before the record is durable",
-                                "§7",
-                                "the Machine is ahead of what a crash leaves")
+                Mutant.of("restored before the record is durable", "§7", "the Machine is ahead of what a crash leaves")
                         .patch(
                                 PREFIX,
                                 "if (coming != null && sequence >= installingSequence) {",
@@ -122,10 +119,7 @@ final class PrefixMutants {
                                 "(last.index() > state.commit() ? leads : !restores(last))",
                                 "(last.index() <= state.commit() && !restores(last))")
                         .caughtByUnitTest(INSTALLING + "aLeaderReplacesNothing"),
-                Mutant.of(
-                                "snapshot of the past installed",
-                                "applying",
-                                "a state replaces one that is ahead of it")
+                Mutant.of("snapshot of the past installed", "applying", "a state replaces one that is ahead of it")
                         .patch(
                                 PREFIX,
                                 "if (!stateless || last.index() < state.tail().base().index()) {",

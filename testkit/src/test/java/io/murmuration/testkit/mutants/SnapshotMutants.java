@@ -31,10 +31,16 @@ final class SnapshotMutants {
                                 "the log rests on a snapshot that a crash takes away")
                         .patch(SNAPSHOTS, "saves.add(job); saveNext();", "saves.add(job); saveNext(); intake.stored();")
                         .caughtBy("SNAPSHOT_FIRST"),
-                Mutant.of("older snapshot deleted before it is covered", "snapshot contents", "nothing is left if the newest is bad")
+                Mutant.of(
+                                "older snapshot deleted before it is covered",
+                                "snapshot contents",
+                                "nothing is left if the newest is bad")
                         .patch(SNAPSHOTS, "if (index < covered) {", "if (true) { covered = Math.max(covered, index);")
                         .caughtByUnitTest(TESTS + "deletesOldOnesOnlyOnceTheLogCoversANewerOneThatIsDurable"),
-                Mutant.of("newest deleted", "snapshot contents", "what the log covers goes although nothing newer is durable")
+                Mutant.of(
+                                "newest deleted",
+                                "snapshot contents",
+                                "what the log covers goes although nothing newer is durable")
                         .patch(SNAPSHOTS, "Math.min(covered, newest.id().index())", "covered + 1")
                         .caughtByUnitTest(TESTS + "deletesOldOnesOnlyOnceTheLogCoversANewerOneThatIsDurable"),
                 Mutant.of("Machine not told of a failure", "snapshots", "no other snapshot is ever taken")
@@ -47,7 +53,10 @@ final class SnapshotMutants {
                                 "if (true) { out.emit(" + "new Effect.Save")
                         .patch(SNAPSHOTS, "return; } durable(saves.ended(index)); }", "return; } }")
                         .caughtByUnitTest(TESTS + "savesNothingAtAnIndexThatItHoldsAlready"),
-                Mutant.of("served although it is not the newest", "snapshot transfer", "what was deleted is answered with silence")
+                Mutant.of(
+                                "served although it is not the newest",
+                                "snapshot transfer",
+                                "what was deleted is answered with silence")
                         .patch(
                                 "core/snapshot/Serving.java",
                                 "if (!id.equals(loading) && (newest == null || !id.equals(newest.id()))) {",
@@ -58,7 +67,10 @@ final class SnapshotMutants {
 
     static List<Mutant> pulling() {
         return List.of(
-                Mutant.of("chunks of two snapshots mixed", "snapshot transfer", "a piece of another snapshot is taken for the next")
+                Mutant.of(
+                                "chunks of two snapshots mixed",
+                                "snapshot transfer",
+                                "a piece of another snapshot is taken for the next")
                         .patch(PULL, "&& held.id().equals(chunk.id())", "")
                         .caughtByUnitTest(TESTS + "ignoresLateDoubledAndForeignChunks"),
                 Mutant.of("chunk taken twice", "snapshot transfer", "a doubled piece is taken for the next")
@@ -92,7 +104,10 @@ final class SnapshotMutants {
                                 "} else if (Deadline.due(current.askAgainAt(), now)) {",
                                 "} else if (Deadline.due(current.askAgainAt(), now) && current.received() < 0) {")
                         .caughtByUnitTest(TESTS + "asksAgainAtItsOffsetWhenNothingComesAndWaitsLongerEachTime"),
-                Mutant.of("newer offer interrupts a pull", "snapshot transfer", "a busy leader's snapshots chase each other")
+                Mutant.of(
+                                "newer offer interrupts a pull",
+                                "snapshot transfer",
+                                "a busy leader's snapshots chase each other")
                         .patch(
                                 INTAKE,
                                 "if (offer.id().holder().node().equals(self.node()) || busy(now)) {",
