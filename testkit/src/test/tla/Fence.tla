@@ -9,7 +9,7 @@
 (*                                                                         *)
 (* What a node has sent may arrive at any time, any number of times, or    *)
 (* never.  The network is therefore the history of what was sent, and it   *)
-(* only grows.  docs/tla.md maps each action to the code.                  *)
+(* only grows.  docs/internals/verification.md maps actions to the code.   *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
@@ -17,7 +17,7 @@ CONSTANTS Node, Nil, First, MaxTerm, MaxLength, MaxCrashes, MaxCampaigns,
           UseFence,     \* FALSE: the vote is decided on Election's own copy of the position
           Break,        \* the rule that is left out; "none" in the specification itself
           Late,         \* TRUE: every local message may be late; FALSE: those are prompt whose being late
-                        \* only looks as if something else had been late (docs/tla.md says why)
+                        \* only looks as if something else had been late (docs/internals/verification.md says why)
           Start         \* "empty"; "led": First has just won term 1; "replicated": it has committed an entry that
                         \* all hold; "figure 8": First has just won term 3, the logs differ as in 8(c) of the paper
 

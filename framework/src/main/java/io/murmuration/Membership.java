@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Changes who belongs to a group: ordered on any node with a replica, carried out by the leader (§6, thesis 4).
- * Thread-safe. The page {@code docs/members.md} tells the whole way.
+ * Thread-safe. The page {@code docs/operations/membership.md} tells the whole way.
  *
  * <p>An order says what is to be: a group for which it is so already settles it at once, and ordering it twice, also at
  * two nodes, does no harm. Whoever joins is a learner first and is promoted to a voter when it has caught up; voters

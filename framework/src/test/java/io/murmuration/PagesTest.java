@@ -22,11 +22,10 @@ import org.junit.jupiter.api.Test;
 final class PagesTest {
     /** Whose every name, quotation and key is checked. On the other pages only {@code Type#member} is. */
     private static final Set<String> STRICT = Set.of(
-            "docs/figure-2.md",
-            "docs/when-things-fail.md",
-            "docs/how-it-works.md",
-            "docs/members.md",
-            "docs/explaining.md");
+            "docs/internals/raft-conformance.md",
+            "docs/operations/troubleshooting.md",
+            "docs/internals/architecture.md",
+            "docs/operations/membership.md");
 
     private static final String VALUE = "\u2026";
     private static final int QUOTATION_LETTERS_MIN = 8;

@@ -5,7 +5,7 @@ import io.murmuration.Replica;
 import io.murmuration.machine.Command;
 import java.time.Duration;
 
-/** What {@code docs/service.md} shows. */
+/** What {@code docs/guide/getting-started.md} shows. */
 final class ServiceSamples {
     private ServiceSamples() {}
 

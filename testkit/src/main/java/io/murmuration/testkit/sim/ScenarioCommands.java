@@ -18,7 +18,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out one command of a script after the other. Mutable. docs/scenarios.md says what each of them does. */
+/**
+ * Carries out one command of a script after the other. Mutable. docs/internals/scenarios.md says what each of them
+ * does.
+ */
 final class ScenarioCommands {
     private static final int NODES_MAX = 9;
     private static final long PATIENCE = 60 * Mix.SECOND;

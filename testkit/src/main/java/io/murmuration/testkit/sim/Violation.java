@@ -58,7 +58,7 @@ public final class Violation extends AssertionError {
     /**
      * Which invariant.
      *
-     * @return its name, as docs/testing.md lists it
+     * @return its name, as docs/internals/verification.md lists it
      */
     public String invariant() {
         return invariant;

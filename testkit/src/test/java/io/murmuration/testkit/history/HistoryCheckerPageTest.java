@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Holds the sample of {@code docs/history-checker.md}. */
+/** Holds the sample of {@code docs/guide/testing.md}. */
 class HistoryCheckerPageTest {
     @TempDir
     Path folder;

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Prints the table of docs/testing.md: on which seed MutantsIT finds each mutant, or with more than one search how many
- * seeds it takes, the median over searches from different first seeds. Arguments: the first mutant's number, how many
+ * Prints a table of the mutants: on which seed MutantsIT finds each mutant, or with more than one search how many seeds
+ * it takes, the median over searches from different first seeds. Arguments: the first mutant's number, how many
  * mutants, the most seeds for each, and how many searches; all of them, and one search, by default.
  */
 final class MutantTable {

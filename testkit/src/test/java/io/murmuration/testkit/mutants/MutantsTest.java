@@ -18,7 +18,7 @@ final class MutantsTest {
     }
 
     @Test
-    void thePageNamesAndCountsThem() throws IOException {
+    void thePageCountsThem() throws IOException {
         List<Mutant> all = Mutants.all();
         long simulated =
                 all.stream().filter(mutant -> mutant.unitTest() == null).count();
@@ -26,11 +26,8 @@ final class MutantsTest {
                 .filter(mutant -> mutant.unitTest() == null && mutant.groups() > 1)
                 .count();
 
-        assertThat(Files.readString(PatchedCode.MODULES.resolve("docs/testing.md")))
+        assertThat(Files.readString(PatchedCode.MODULES.resolve("docs/internals/verification.md")))
                 .contains(
-                        simulated + " of the " + all.size() + " are found by simulations, " + amongGroups + " of them")
-                .contains(all.stream()
-                        .map(mutant -> "| " + mutant.name() + " | " + mutant.source() + " | " + mutant.breaks() + " |")
-                        .toList());
+                        simulated + " of the " + all.size() + " are found by simulations, " + amongGroups + " of them");
     }
 }

@@ -62,7 +62,7 @@ final class ScenarioTest {
     @ParameterizedTest
     @MethodSource("scripts")
     void isNamedInThePageOfScenarios(String name) {
-        String page = String.join("\n", read(SCRIPTS.resolve("../../../../../docs/scenarios.md")));
+        String page = String.join("\n", read(SCRIPTS.resolve("../../../../../docs/internals/scenarios.md")));
 
         assertThat(page).contains(name.replace(".txt", ""));
     }

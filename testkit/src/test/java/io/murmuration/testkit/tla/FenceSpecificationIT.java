@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * TLC on the specification of the split (docs/tla.md): it holds within its bounds, each rule that is left out is
- * missed, and what a proof must not be blind to is reached. Numbers of states are exact: another number means another
- * model.
+ * TLC on the specification of the split (docs/internals/verification.md): it holds within its bounds, each rule that is
+ * left out is missed, and what a proof must not be blind to is reached. Numbers of states are exact: another number
+ * means another model.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slow")
