@@ -9,6 +9,7 @@ import io.murmuration.Group;
 import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
@@ -243,7 +244,7 @@ final class StateFidelityIT {
         restartNode();
         Replica<Line> released = node.start(group);
         assertThat(join(released.ask(ordered, LONG))).containsExactly("d", "c", "a");
-        assertThat(join(released.status()).featureLevel()).isOne();
+        assertThat(join(released.status()).featureLevel()).isEqualTo(FeatureLevel.LATEST);
         snapshot(released);
         assertThat(state(restart(group)).waiting()).containsExactly("d", "c", "a");
     }
