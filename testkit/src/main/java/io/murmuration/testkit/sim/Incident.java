@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -30,6 +31,7 @@ final class Incident {
     private final long timeout;
     private final List<SimNode> voters;
     private final HistoryChecker checker;
+    private final UUID original;
 
     private Incident(Simulation world, SimRandom random, List<SimNode> voters, SimNode leader) {
         this.world = world;
@@ -37,9 +39,9 @@ final class Incident {
         this.random = random;
         this.timeout = world.mix().timeout;
         this.voters = voters;
+        this.original = Objects.requireNonNull(leader.groupId());
         this.checker = new HistoryChecker(
-                Objects.requireNonNull(leader.groupId()),
-                Objects.requireNonNull(leader.log()).commit());
+                original, Objects.requireNonNull(leader.log()).commit());
     }
 
     /** Does nothing unless the run has an incident, and the group at least three voters that all have their disks. */
@@ -169,9 +171,9 @@ final class Incident {
         await(this::isWhole, "the group is not whole after the remedy");
     }
 
-    /** A node that has heard of the original in time has not bootstrapped at all. */
+    /** A node that has heard of the original in time has not bootstrapped at all, and may have been let in. */
     private boolean isHarmless(SimNode node) {
-        return isHalted(node) || node.groupId() == null;
+        return isHalted(node) || node.groupId() == null || original.equals(node.groupId());
     }
 
     // ---- a deletion
