@@ -95,12 +95,12 @@ final class Network {
         greyUntil[from * nodes + to] = Math.max(greyUntil[from * nodes + to], until);
     }
 
-    /** From now on nothing is lost, doubled or late, and no link is cut. */
     /** Messages are lost, late and doubled again. */
     void disturb() {
         calm = false;
     }
 
+    /** From now on nothing is lost, doubled or late, and no link is cut. */
     void calm() {
         calm = true;
         Arrays.fill(cutUntil, 0);
