@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +26,7 @@ final class RollingUpgradeIT {
 
     private static final Duration LONG = FixtureNode.TIMEOUT;
     private static final String HOLD = "-Dmurmuration.feature-level-max=0";
+    private static final Pattern REFUSAL = Pattern.compile("replica stops .*version of Murmuration wrote it");
 
     private final AtomicLong lastId = new AtomicLong();
     private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
@@ -71,8 +73,8 @@ final class RollingUpgradeIT {
 
                 stop(n2);
                 n2.classPath(release).begin();
-                await().atMost(LONG)
-                        .until(() -> n2.output().contains("not version 4: another version of Murmuration wrote it"));
+                // Which of the new records the release meets first depends on where the journal was compacted.
+                await().atMost(LONG).until(() -> REFUSAL.matcher(n2.output()).find());
                 n2.kill();
                 n2.classPath(null).start();
                 serving.clear();
