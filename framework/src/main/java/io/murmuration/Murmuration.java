@@ -1,6 +1,9 @@
 package io.murmuration;
 
-import io.murmuration.actor.Node;
+import io.murmuration.actor.codec.GroupCodec;
+import io.murmuration.actor.group.ReplicaEraser;
+import io.murmuration.actor.node.NodeRuntime;
+import io.murmuration.core.model.Codec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Murmuration implements Extension {
     private static final Set<String> HALTED_ROLES = Set.of("forked", "duplicate");
 
-    private final Node node;
+    private final NodeRuntime node;
     private final Map<String, Replica<?>> replicas = new ConcurrentHashMap<>();
     private final Map<String, Access> clients = new ConcurrentHashMap<>();
 
@@ -34,7 +37,7 @@ public final class Murmuration implements Extension {
     private record Access(Class<?> commands, @Nullable Class<?> queries, GroupClient client) {}
 
     private Murmuration(ActorSystem<?> system) {
-        this.node = new Node(system);
+        this.node = new NodeRuntime(system);
     }
 
     /**
@@ -45,6 +48,19 @@ public final class Murmuration implements Extension {
      */
     public static Murmuration get(ActorSystem<?> system) {
         return Id.INSTANCE.apply(system);
+    }
+
+    /**
+     * Creates the codec that a group uses for its commands, queries, replies and states, without starting the group.
+     * Use it to test that your types survive encoding, or that stored bytes still decode after a change.
+     *
+     * @param system the ActorSystem whose serialization bindings apply
+     * @param group the group
+     * @return a thread-safe codec
+     * @throws IllegalArgumentException if a type cannot be encoded; the message names the component and the remedy
+     */
+    public static Codec codec(ActorSystem<?> system, Group<?> group) {
+        return GroupCodec.forGroup(system, group);
     }
 
     /**
@@ -97,7 +113,7 @@ public final class Murmuration implements Extension {
                     if (!HALTED_ROLES.contains(status.role())
                             && explanation.findings().stream()
                                     .noneMatch(each -> each.kind() == Finding.Kind.NOT_A_MEMBER)) {
-                        throw Node.stillMember(group, status.node());
+                        throw ReplicaEraser.stillMember(group, status.node());
                     }
                     return group;
                 })

@@ -2,6 +2,7 @@ package io.murmuration;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -9,6 +10,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -17,6 +19,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.Architectures;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -35,6 +38,10 @@ final class ArchitectureTest {
 
     private static final Pattern CORE_PACKAGE = Pattern.compile("io\\.murmuration\\.core\\.(\\w+)(\\..*)?");
 
+    /** Classes that keep a name from the release in {@code actor}, above the packages that implement them. */
+    private static final DescribedPredicate<HasName> RELEASED_NAMES = HasName.Predicates.nameMatching(
+            Pattern.quote(ACTOR) + "\\.(Folds|Loops|Node|StoredForms|UserCodec|\\w+Serializer)(\\$.*)?");
+
     /** This module's main classes, wherever the build puts them: no tests, and not the journal that it depends on. */
     static final class MainClasses implements ImportOption {
         @Override
@@ -49,6 +56,62 @@ final class ArchitectureTest {
             .resideInAPackage(CORE)
             .should(importOnlyWhatACoreMay())
             .allowEmptyShould(true);
+
+    /** Each package of {@code actor}, with those that it may use. {@code node} is the top and may use all. */
+    @ArchTest
+    static final ArchRule actorPackagesDependInOneDirection = Architectures.layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .ensureAllClassesAreContainedInArchitectureIgnoring(resideOutsideOfPackage(ACTOR + ".."))
+            .layer("released names")
+            .definedBy(RELEASED_NAMES)
+            .layer("messages")
+            .definedBy(resideInAPackage(ACTOR).and(DescribedPredicate.not(RELEASED_NAMES)))
+            .layer("dispatch")
+            .definedBy(ACTOR + ".dispatch")
+            .layer("cbor")
+            .definedBy(ACTOR + ".cbor")
+            .layer("codec")
+            .definedBy(ACTOR + ".codec")
+            .layer("format")
+            .definedBy(ACTOR + ".format")
+            .layer("transport")
+            .definedBy(ACTOR + ".transport")
+            .layer("status")
+            .definedBy(ACTOR + ".status")
+            .layer("watch")
+            .definedBy(ACTOR + ".watch")
+            .layer("gateway")
+            .definedBy(ACTOR + ".gateway")
+            .layer("replica")
+            .definedBy(ACTOR + ".replica")
+            .layer("group")
+            .definedBy(ACTOR + ".group")
+            .layer("node")
+            .definedBy(ACTOR + ".node")
+            .whereLayer("dispatch")
+            .mayNotAccessAnyLayer()
+            .whereLayer("cbor")
+            .mayNotAccessAnyLayer()
+            .whereLayer("codec")
+            .mayOnlyAccessLayers("cbor")
+            .whereLayer("messages")
+            .mayOnlyAccessLayers("dispatch")
+            .whereLayer("format")
+            .mayOnlyAccessLayers("messages")
+            .whereLayer("transport")
+            .mayOnlyAccessLayers("dispatch", "messages", "format")
+            .whereLayer("status")
+            .mayOnlyAccessLayers("messages")
+            .whereLayer("watch")
+            .mayOnlyAccessLayers("messages")
+            .whereLayer("gateway")
+            .mayOnlyAccessLayers("dispatch", "cbor", "messages", "transport", "status", "watch")
+            .whereLayer("replica")
+            .mayOnlyAccessLayers("dispatch", "messages", "format", "transport")
+            .whereLayer("group")
+            .mayOnlyAccessLayers("dispatch", "codec", "messages", "transport", "gateway", "replica")
+            .whereLayer("released names")
+            .mayNotBeAccessedByAnyLayer();
 
     @ArchTest
     static final ArchRule machineImportsTheJdkOnly = classes()
@@ -146,13 +209,13 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule whatAnErrorHasInterruptedHandlesNothingMore = classes()
             .that(named(
-                    ACTOR + ".Gateway",
-                    ACTOR + ".GroupActor$Life",
-                    ACTOR + ".SnapshotsActor$Keeper",
-                    ACTOR + ".StoreActor$Writer"))
+                    ACTOR + ".gateway.Gateway",
+                    ACTOR + ".group.GroupActor$Life",
+                    ACTOR + ".replica.SnapshotsActor$Keeper",
+                    ACTOR + ".replica.StoreActor$Writer"))
             .should()
-            .callMethodWhere(
-                    callsAnyOf(ACTOR + ".Intact", Set.of("of")).or(callsAnyOf(ACTOR + ".Intact$Guard", Set.of("run"))))
+            .callMethodWhere(callsAnyOf(ACTOR + ".dispatch.FatalErrorGuard", Set.of("of"))
+                    .or(callsAnyOf(ACTOR + ".dispatch.FatalErrorGuard$Guard", Set.of("run"))))
             .because("they, or the actors that they start, say what other nodes and disks rely on");
 
     private ArchitectureTest() {}

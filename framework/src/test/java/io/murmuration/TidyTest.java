@@ -25,6 +25,9 @@ final class TidyTest {
     private static final List<String> LIBRARIES =
             List.of("framework/", "persistence/", "cluster-bootstrap/", "testkit/");
 
+    /** Packages whose types are public only so that their neighbors can use them. */
+    private static final Pattern INTERNAL = Pattern.compile("/io/murmuration/(actor|testkit/sim/\\w+)/");
+
     private static final Pattern LINK = Pattern.compile("\\]\\(<?([^)\\s>]+)|^\\[[^\\]]+\\]: (\\S+)");
 
     /** Spelled so that this file does not hold what it looks for. */
@@ -81,7 +84,8 @@ final class TidyTest {
 
     @Test
     void documentsThePublicApi() {
-        assertThat(MAIN_SOURCES.undocumented(name -> LIBRARIES.stream().anyMatch(name::startsWith)))
+        assertThat(MAIN_SOURCES.undocumented(name -> LIBRARIES.stream().anyMatch(name::startsWith)
+                        && !INTERNAL.matcher(name).find()))
                 .isEmpty();
     }
 

@@ -1,6 +1,5 @@
 package io.murmuration.benchmarks;
 
-import io.murmuration.actor.LinkTraffic;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.ActorRef;

@@ -1,7 +1,7 @@
 package io.murmuration.bootstrap;
 
 import io.murmuration.Murmuration;
-import io.murmuration.actor.QuarantineStatus;
+import io.murmuration.actor.node.QuarantineStatus;
 import io.murmuration.persistence.MurmurationStorage;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

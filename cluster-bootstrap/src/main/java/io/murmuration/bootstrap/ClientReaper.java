@@ -3,7 +3,7 @@ package io.murmuration.bootstrap;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.murmuration.Murmuration;
-import io.murmuration.actor.QuarantineStatus;
+import io.murmuration.actor.node.QuarantineStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

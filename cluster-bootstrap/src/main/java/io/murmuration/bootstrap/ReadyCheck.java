@@ -3,7 +3,7 @@ package io.murmuration.bootstrap;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.Status;
-import io.murmuration.actor.QuarantineStatus;
+import io.murmuration.actor.node.QuarantineStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

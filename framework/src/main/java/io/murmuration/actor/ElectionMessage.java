@@ -7,7 +7,7 @@ import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What is said to a replica's Election. */
-sealed interface ElectionMessage permits ElectionMessage.Local, Neighbours, StoreMessage.Written, Wire {
+public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRefs, StoreMessage.Written, Wire {
     /** What is said on the same node only. */
     sealed interface Local extends ElectionMessage {}
 

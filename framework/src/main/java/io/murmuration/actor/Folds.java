@@ -1,82 +1,31 @@
 package io.murmuration.actor;
 
 import com.typesafe.config.Config;
-import java.util.List;
-import java.util.concurrent.AbstractExecutorService;
+import io.murmuration.actor.dispatch.FoldExecutor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
-import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
-import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
- * The executor of the dispatcher on which commands are folded and queries answered: {@link Guests} with an
- * {@link ElasticPool}.
+ * Keeps configurations that name {@code Folds$Configurator} working.
+ *
+ * @deprecated Let the dispatcher inherit its {@code executor} from {@code reference.conf}.
  */
-public final class Folds extends AbstractExecutorService {
-    private final ExecutorService pool;
-    private final Guests guests;
-
-    Folds(ExecutorService pool) {
-        this.pool = pool;
-        this.guests = new Guests(pool);
+@Deprecated
+public final class Folds extends FoldExecutor {
+    private Folds(ExecutorService pool) {
+        super(pool);
     }
 
-    @Override
-    public void execute(Runnable task) {
-        guests.execute(task);
-    }
-
-    @Override
-    public void shutdown() {
-        pool.shutdown();
-    }
-
-    @Override
-    public List<Runnable> shutdownNow() {
-        return pool.shutdownNow();
-    }
-
-    @Override
-    public boolean isShutdown() {
-        return pool.isShutdown();
-    }
-
-    @Override
-    public boolean isTerminated() {
-        return pool.isTerminated();
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
-        return pool.awaitTermination(timeout, unit);
-    }
-
-    /** Made by Pekko for {@code executor = "io.murmuration.actor.Folds$Configurator"}. */
-    public static final class Configurator extends ExecutorServiceConfigurator {
-        private final ElasticPool.Configurator pool;
-
+    /** Created by Pekko for a dispatcher whose {@code executor} names it. */
+    public static final class Configurator extends FoldExecutor.Configurator {
         /**
-         * Reads {@code fork-join-executor} of the dispatcher: the pool.
+         * Reads the dispatcher's settings.
          *
-         * @param config the dispatcher's
-         * @param prerequisites the system's
+         * @param config the dispatcher's configuration
+         * @param prerequisites supplied by Pekko
          */
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);
-            this.pool = new ElasticPool.Configurator(config, prerequisites);
-        }
-
-        @Override
-        public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-            ExecutorServiceFactory pools = pool.createExecutorServiceFactory(id, threadFactory);
-            return new ExecutorServiceFactory() {
-                @Override
-                public ExecutorService createExecutorService() {
-                    return new Folds(pools.createExecutorService());
-                }
-            };
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.murmuration.actor;
 
+import io.murmuration.actor.dispatch.CompletionDispatcher;
+import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Order;
@@ -10,7 +12,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** What is said to a Gateway. What it says to itself is in its own file. */
-interface GatewayMessage {
+public interface GatewayMessage {
     /**
      * Election says who leads, as far as this node knows.
      *
@@ -24,10 +26,10 @@ interface GatewayMessage {
      * first of these, since only a founded group has an id.
      *
      * @param group the group's id
-     * @param neighbours the actors of the replica
+     * @param refs the actors of the replica
      * @param activity what its Machine spends its time on
      */
-    record ReplicaUp(UUID group, Neighbours neighbours, MachineActivity activity) implements GatewayMessage {}
+    record ReplicaUp(UUID group, ReplicaRefs refs, MachineActivity activity) implements GatewayMessage {}
 
     /**
      * The replica does not run: reads on this node wait for its return until their deadline. Commands go on.
@@ -66,9 +68,9 @@ interface GatewayMessage {
      *
      * @param inbox what waits in it
      */
-    record Mail(Inbox inbox) implements GatewayMessage {}
+    record Mail(RequestInbox inbox) implements GatewayMessage {}
 
-    /** What callers want, as it waits in an {@link Inbox}. */
+    /** What callers want, as it waits in an {@link RequestInbox}. */
     sealed interface Asked {
         /** {@return when the caller asked ({@code System.nanoTime})} */
         long askedAt();
@@ -77,7 +79,7 @@ interface GatewayMessage {
         long deadline();
 
         /** {@return what the caller holds the other end of} */
-        Promise outcome();
+        PendingResult outcome();
     }
 
     /**
@@ -88,7 +90,7 @@ interface GatewayMessage {
      * @param deadline when the caller stops waiting, on the same clock
      * @param outcome completed with the decoded reply
      */
-    record Ask(Encoded command, long askedAt, long deadline, Promise outcome) implements Asked {}
+    record Ask(Encoded command, long askedAt, long deadline, PendingResult outcome) implements Asked {}
 
     /**
      * Read the state.
@@ -99,18 +101,19 @@ interface GatewayMessage {
      * @param deadline when the caller stops waiting, on the same clock
      * @param outcome completed with what the query returns
      */
-    record Read(BiFunction<Object, Long, Object> query, boolean local, long askedAt, long deadline, Promise outcome)
+    record Read(
+            BiFunction<Object, Long, Object> query, boolean local, long askedAt, long deadline, PendingResult outcome)
             implements Asked {
         /** On the Machine's thread. Whatever the caller's function does wrong is told to the caller alone. */
-        void carryOut(Object state, long applied, Callers callers) {
+        public void carryOut(Object state, long applied, CompletionDispatcher completions) {
             if (outcome.isSettled()) {
                 return;
             }
             try {
                 Object value = query.apply(state, applied);
-                callers.decided(outcome, caller -> caller.complete(value));
+                completions.decided(outcome, caller -> caller.complete(value));
             } catch (Throwable failure) {
-                callers.decided(outcome, caller -> caller.fail(failure));
+                completions.decided(outcome, caller -> caller.fail(failure));
                 if (failure instanceof OutOfMemoryError fatal) {
                     throw fatal;
                 }
@@ -126,7 +129,7 @@ interface GatewayMessage {
      * @param deadline when the caller stops waiting, on the same clock
      * @param outcome completed with the decoded reply
      */
-    record Query(Encoded query, long askedAt, long deadline, Promise outcome) implements Asked {}
+    record Query(Encoded query, long askedAt, long deadline, PendingResult outcome) implements Asked {}
 
     /**
      * Who is to be asked, on a node without a replica: the members of the group, as one of them told.
@@ -143,7 +146,7 @@ interface GatewayMessage {
      * @param deadline when the operator stops waiting, on the same clock
      * @param outcome completed with the members in force
      */
-    record Orders(Order order, long askedAt, long deadline, Promise outcome) implements Asked {}
+    record Orders(Order order, long askedAt, long deadline, PendingResult outcome) implements Asked {}
 
     /** Take a snapshot of this node's state. */
     record RequestSnapshot() implements GatewayMessage {}
@@ -156,5 +159,5 @@ interface GatewayMessage {
      *
      * @param parts completed within two seconds
      */
-    record AskStatus(CompletableFuture<Parts> parts) implements GatewayMessage {}
+    record AskStatus(CompletableFuture<StatusReplies> parts) implements GatewayMessage {}
 }

@@ -6,7 +6,7 @@ import io.murmuration.core.model.Peer;
 import org.jspecify.annotations.Nullable;
 
 /** What is said to a GroupActor: by its Store, by other nodes ({@link Wire}), by its NodeActor and by itself. */
-interface GroupMessage {
+public interface GroupMessage {
     /** Stop in order: answer what is open, settle the writes in flight, then end. */
     record Stop() implements GroupMessage {}
 
@@ -88,7 +88,7 @@ interface GroupMessage {
     record Deleted(long index) implements GroupMessage {}
 
     /**
-     * The {@link ReplicaEraser} has ended.
+     * The {@code ReplicaEraser} has ended.
      *
      * @param failure why data may remain, or null
      */

@@ -3,7 +3,7 @@ package io.murmuration.actor;
 import io.murmuration.GroupChange;
 
 /** Someone who watches who leads and who belongs to the group. Told from the Gateway's thread. */
-interface GroupSubscriber extends Subscriber {
+public interface GroupSubscriber extends Subscriber {
     /**
      * Answers its question.
      *

@@ -9,7 +9,8 @@ import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What is said to a replica's Log. */
-sealed interface LogMessage permits LogMessage.Local, Neighbours, SnapshotsMessage.ToLog, StoreMessage.Written, Wire {
+public sealed interface LogMessage
+        permits LogMessage.Local, ReplicaRefs, SnapshotsMessage.ToLog, StoreMessage.Written, Wire {
     /** What is said on the same node only. */
     sealed interface Local extends LogMessage {}
 

@@ -1,199 +1,31 @@
 package io.murmuration.actor;
 
 import com.typesafe.config.Config;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.AbstractExecutorService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
+import io.murmuration.actor.dispatch.EventLoopGroup;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.apache.pekko.actor.ActorCell;
-import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
-import org.apache.pekko.dispatch.ExecutionContexts;
-import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
-import org.apache.pekko.dispatch.ExecutorServiceFactory;
-import org.apache.pekko.dispatch.Mailbox;
-import org.apache.pekko.dispatch.MonitorableThreadFactory;
-import org.apache.pekko.dispatch.ThreadPoolConfig;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The executor of a dispatcher whose threads are {@link Loop}s. The actors of one group run on one of them, as do all
- * children of one parent: they speak to each other without waking another thread.
+ * Keeps configurations that name {@code Loops$Configurator} working.
+ *
+ * @deprecated Let the dispatcher inherit its {@code executor} from {@code reference.conf}.
  */
-public final class Loops extends AbstractExecutorService {
-    /** So often it is looked whether a task keeps a loop from going on. */
-    private static final Duration LOOK = Duration.ofMillis(10);
-
-    /** The Elections, and the actor that carries their heartbeats. */
-    private static final Set<String> URGENT = Set.of(ElectionActor.NAME, HeartbeatsActor.NAME);
-
-    private final ThreadFactory factory;
-    private final List<Loop> loops = new ArrayList<>();
-    private @Nullable Cancellable looking;
-    private volatile boolean ended;
-
-    /**
-     * Starts its threads.
-     *
-     * @param threads how many, at least one
-     * @param factory makes them
-     */
-    Loops(int threads, ThreadFactory factory) {
-        this(threads, factory, Long.MAX_VALUE);
+@Deprecated
+public final class Loops extends EventLoopGroup {
+    private Loops(ThreadFactory factory) {
+        super(1, factory);
     }
 
-    /** The same, with loops that attend to their sockets after running tasks for at most this long. */
-    Loops(int threads, ThreadFactory factory, long turnNanos) {
-        this.factory = factory;
-        try {
-            for (int i = 0; i < threads; i++) {
-                loops.add(new Loop(factory, turnNanos));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("A dispatcher of type Loops cannot be started: " + e.getMessage(), e);
-        }
-        loops.forEach(Loop::start);
-    }
-
-    /**
-     * From now on no task holds up a loop for long. What looks runs on the scheduler's thread, which is awake anyway.
-     */
-    private Loops lookedAfterBy(Scheduler scheduler) {
-        looking =
-                scheduler.scheduleWithFixedDelay(LOOK, LOOK, this::look, ExecutionContexts.fromExecutor(Runnable::run));
-        return this;
-    }
-
-    /** See {@link Loop#look}. */
-    void look() {
-        loops.forEach(Loop::look);
-    }
-
-    @Override
-    public void execute(Runnable task) {
-        if (ended) {
-            throw new RejectedExecutionException("This dispatcher has ended.");
-        }
-        ActorCell cell = task instanceof Mailbox mailbox ? mailbox.actor() : null;
-        if (cell != null && isUrgent(cell)) {
-            loopOf(cell).executeFirst(task);
-        } else {
-            loopOf(cell).execute(task);
-        }
-    }
-
-    /**
-     * A busy node is not to be taken for a dead one, nor the leader that it hears: these have little to do, and soon.
-     */
-    private static boolean isUrgent(ActorCell cell) {
-        return URGENT.contains(cell.self().path().name());
-    }
-
-    private Loop loopOf(@Nullable ActorCell cell) {
-        if (loops.size() == 1) {
-            return loops.get(0);
-        }
-        if (cell != null) {
-            return loops.get(Math.floorMod(System.identityHashCode(cell.parent()), loops.size()));
-        }
-        Loop current = Loop.current();
-        return current != null && loops.contains(current) ? current : loops.get(0);
-    }
-
-    @Override
-    public void shutdown() {
-        ended = true;
-        if (looking != null) {
-            looking.cancel();
-        }
-        loops.forEach(Loop::end);
-        factory.newThread(this::lookToTheEnd).start();
-    }
-
-    /**
-     * Pekko's scheduler has ended by now, as a rule, and callers who are told last that their node stops may wait for
-     * each other.
-     */
-    private void lookToTheEnd() {
-        while (!isTerminated()) {
-            LockSupport.parkNanos(LOOK.toNanos());
-            look();
-        }
-    }
-
-    @Override
-    public List<Runnable> shutdownNow() {
-        shutdown();
-        return List.of();
-    }
-
-    @Override
-    public boolean isShutdown() {
-        return ended;
-    }
-
-    @Override
-    public boolean isTerminated() {
-        return loops.stream().allMatch(Loop::isEnded);
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
-        long until = System.nanoTime() + unit.toNanos(timeout);
-        for (Loop loop : loops) {
-            if (!loop.await(until - System.nanoTime())) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Made by Pekko for {@code executor = "io.murmuration.actor.Loops$Configurator"}. */
-    public static final class Configurator extends ExecutorServiceConfigurator {
-        private final int threads;
-        private final long turnNanos;
-        private final Scheduler scheduler;
-
+    /** Created by Pekko for a dispatcher whose {@code executor} names it. */
+    public static final class Configurator extends EventLoopGroup.Configurator {
         /**
-         * Reads {@code loops.parallelism-min}, {@code -factor}, {@code -max} and {@code loops.turn-max}.
+         * Reads the dispatcher's settings.
          *
-         * @param config the dispatcher's
-         * @param prerequisites the system's
+         * @param config the dispatcher's configuration
+         * @param prerequisites supplied by Pekko
          */
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);
-            this.scheduler = prerequisites.scheduler();
-            Config loops = config.getConfig("loops");
-            // A dispatcher that an application defined for an earlier release has no such key.
-            this.turnNanos = loops.withFallback(
-                            prerequisites.settings().config().getConfig("murmuration.loops.loops"))
-                    .getDuration("turn-max", TimeUnit.NANOSECONDS);
-            this.threads = ThreadPoolConfig.scaledPoolSize(
-                    loops.getInt("parallelism-min"),
-                    loops.getDouble("parallelism-factor"),
-                    loops.getInt("parallelism-max"));
-        }
-
-        @Override
-        public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-            ThreadFactory named = threadFactory instanceof MonitorableThreadFactory pekkos
-                    ? pekkos.withName(pekkos.name() + "-" + id)
-                    : threadFactory;
-            return new ExecutorServiceFactory() {
-                @Override
-                public ExecutorService createExecutorService() {
-                    return new Loops(threads, named, turnNanos).lookedAfterBy(scheduler);
-                }
-            };
         }
     }
 }

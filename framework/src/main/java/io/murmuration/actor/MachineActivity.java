@@ -13,10 +13,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * What a replica's Machine has spent its time on, so that the Gateway can say why a read missed its deadline. A Machine
  * that runs slow application code answers no message, so this is shared memory. Thread-safe.
  */
-@SuppressWarnings("EnumOrdinal") // an array of primitives, since it is updated for each message
+@SuppressWarnings("EnumOrdinal")
+public // an array of primitives, since it is updated for each message
 final class MachineActivity {
     /** What the Machine is doing. */
-    enum Kind {
+    public enum Kind {
         /** Waiting for a message, or for a thread to handle one. */
         IDLE,
         /** Waiting for a snapshot to start from. */
@@ -32,12 +33,12 @@ final class MachineActivity {
     }
 
     /** The Machine's progress, and the total time of each kind of activity, at one moment. */
-    static final class Sample {
-        final long takenAt;
-        final long applied;
+    public static final class Sample {
+        public final long takenAt;
+        public final long applied;
 
         /** The last committed index that the Machine has been given. */
-        final long received;
+        public final long received;
 
         private final long[] totalNanos;
 
@@ -48,7 +49,7 @@ final class MachineActivity {
             this.totalNanos = totalNanos;
         }
 
-        long nanosSince(Sample earlier, Kind kind) {
+        public long nanosSince(Sample earlier, Kind kind) {
             return totalNanos[kind.ordinal()] - earlier.totalNanos[kind.ordinal()];
         }
     }
@@ -60,13 +61,13 @@ final class MachineActivity {
     private long applied;
     private long received;
 
-    MachineActivity(LongSupplier clock) {
+    public MachineActivity(LongSupplier clock) {
         this.clock = clock;
         this.since = clock.getAsLong();
     }
 
     /** {@return the activity that ends as the Machine turns to this one} */
-    synchronized Kind begin(Kind next) {
+    public synchronized Kind begin(Kind next) {
         Kind ended = kind;
         if (next != ended) {
             long now = clock.getAsLong();
@@ -78,18 +79,18 @@ final class MachineActivity {
     }
 
     /** The Machine has handled a message, and waits for the next one in this state. */
-    synchronized void waits(Kind state, long appliedIndex, long receivedIndex) {
+    public synchronized void waits(Kind state, long appliedIndex, long receivedIndex) {
         begin(state);
         applied = appliedIndex;
         received = Math.max(received, Math.max(appliedIndex, receivedIndex));
     }
 
     /** {@return for how long the Machine has been at this activity without a break; 0 if it is at another one} */
-    synchronized long ongoingNanos(Kind asked) {
+    public synchronized long ongoingNanos(Kind asked) {
         return kind == asked ? clock.getAsLong() - since : 0;
     }
 
-    synchronized Sample sample() {
+    public synchronized Sample sample() {
         long now = clock.getAsLong();
         long[] totals = totalNanos.clone();
         totals[kind.ordinal()] += now - since;
@@ -103,7 +104,7 @@ final class MachineActivity {
      * @param actor the behavior of the actor
      * @param core the Machine that it owns; only read on its thread
      */
-    Behavior<MachineMessage> of(Behavior<MachineMessage> actor, Machine<?> core) {
+    public Behavior<MachineMessage> of(Behavior<MachineMessage> actor, Machine<?> core) {
         return Behaviors.intercept(() -> new Recorder(core), actor);
     }
 

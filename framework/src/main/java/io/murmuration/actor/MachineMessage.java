@@ -8,7 +8,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What is said to a replica's Machine. */
-sealed interface MachineMessage permits MachineMessage.Local, Neighbours, SnapshotsMessage.ToMachine, Wire {
+public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs, SnapshotsMessage.ToMachine, Wire {
     /** What is said on the same node only. */
     sealed interface Local extends MachineMessage {}
 

@@ -1,230 +1,46 @@
 package io.murmuration.actor;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
-import io.murmuration.GroupSettings;
 import io.murmuration.Replica;
-import io.murmuration.core.model.Codec;
-import java.time.Duration;
-import java.util.Collection;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
+import io.murmuration.actor.node.NodeRuntime;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.apache.pekko.Done;
-import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 
-/** Starts a node's actors and hands out what callers hold. Thread-safe; made once per ActorSystem. */
+/**
+ * Starts the groups of a node. An ActorSystem can have either one instance of this class or the extension.
+ *
+ * @deprecated Use {@link io.murmuration.Murmuration}, which has the same operations.
+ */
+@Deprecated
 public final class Node {
-    /** Starting an actor takes microseconds; whoever waits so long has no thread left to run it. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private final NodeRuntime runtime;
 
-    private static final String MEMBERS = "murmuration.members";
-
-    private final Set<String> failed = ConcurrentHashMap.newKeySet();
-
-    /** Only with {@code murmuration.found = once}: the groups that this process has started. */
-    private final Set<String> startedOnce = ConcurrentHashMap.newKeySet();
-
-    private final ActorSystem<?> system;
-    private final ActorRef<NodeActor.Message> actor;
-    /** Nobody is left who could answer. */
-    private final CompletableFuture<?> terminated;
-
-    /**
-     * Starts {@code /system/murmuration}, and has it stopped in order when the ActorSystem shuts down.
-     *
-     * @param system the node's ActorSystem
-     */
+    /** Starts the node's actors. */
     public Node(ActorSystem<?> system) {
-        this.system = system;
-        this.actor = system.systemActorOf(
-                NodeActor.create(failed::add), "murmuration", DispatcherSelector.fromConfig(NodeActor.DISPATCHER));
-        this.terminated = system.getWhenTerminated().toCompletableFuture();
-        CoordinatedShutdown.get(system)
-                .addTask(CoordinatedShutdown.PhaseServiceStop(), "murmuration-stop-groups", () -> {
-                    CompletableFuture<Void> stopped = new CompletableFuture<>();
-                    actor.tell(new NodeActor.StopAll(stopped));
-                    return stopped.thenApply(nothing -> Done.getInstance());
-                });
+        this.runtime = new NodeRuntime(system);
     }
 
-    /**
-     * Starts this node's replica of a group.
-     *
-     * @param group the group
-     * @param create whether to create the group if it does not exist, whatever the settings say and although it was
-     *     deleted
-     * @param running is given the replica, and loses it again when its group is deleted
-     * @param <S> the type of the state
-     * @return what callers hold
-     * @throws IllegalArgumentException if the settings are wrong or the machine's types cannot be encoded
-     * @throws IllegalStateException if the group was already started on this node, or the node is being stopped
-     */
-    public <S> Replica<S> start(Group<S> group, boolean create, Map<String, Replica<?>> running) {
-        GroupSettings settings = GroupSettings.from(system.settings().config());
-        // Whoever starts a group is told what is wrong with their settings.
-        SharedMemory.of(system);
-        BusyGroups.of(system);
-        Codec codec = UserCodec.forGroup(system, group);
-        StartMode mode = new StartMode(create, settings.foundsOnce() && startedOnce.add(group.name()));
-        Deletion deletion = new Deletion();
-        CompletableFuture<Void> stopped = new CompletableFuture<>();
-        // On the GroupActor's thread, so that the stop cannot meet a later start of the same name.
-        var unused = deletion.erased()
-                .whenComplete((done, failure) -> actor.tell(new NodeActor.StopGroup(group.name(), stopped)));
-        CompletableFuture<Access> gateway = new CompletableFuture<>();
-        actor.tell(new NodeActor.ServeTombstones(settings));
-        actor.tell(new NodeActor.StartGroup(
-                group.name(),
-                settings.dispatcher(),
-                (routes, doors) -> GroupActor.create(group, settings, codec, routes, doors, mode, deletion, gateway),
-                gateway));
-        Replica<S> replica = new GatewayReplica<>(
-                group.name(), await(gateway), group.machine(), codec, settings, Callers.threads(system));
-        running.put(group.name(), replica);
-        unused = stopped.whenComplete((done, failure) -> {
-            running.remove(group.name(), replica);
-            deletion.end();
-        });
-        return replica;
+    /** See {@link io.murmuration.Murmuration#start}. */
+    public <S> Replica<S> start(Group<S> group) {
+        return runtime.start(group, false, new ConcurrentHashMap<>());
     }
 
-    /**
-     * Erases the replica of a group that is not running on this node.
-     *
-     * @param group its name
-     * @param force whether to erase it although its journal lists this node as a member
-     * @return completed when its data is gone, on a thread that may block
-     */
-    public CompletionStage<Void> erase(String group, boolean force) {
-        GroupSettings settings = GroupSettings.from(system.settings().config());
-        ReplicaEraser.Reason reason = new ReplicaEraser.Reason(0, force);
-        CompletableFuture<Void> erased = new CompletableFuture<>();
-        CompletableFuture<Void> stopped = new CompletableFuture<>();
-        CompletableFuture<Access> refused = new CompletableFuture<>();
-        var unused = erased.whenComplete((done, failure) -> actor.tell(new NodeActor.StopGroup(group, stopped)));
-        actor.tell(new NodeActor.StartGroup(
-                group,
-                settings.dispatcher(),
-                (routes, doors) -> ReplicaRemoval.create(group, settings, reason, erased),
-                refused));
-        // The start also fails when the stand-in ends, since it never has a Gateway.
-        return CompletableFuture.anyOf(stopped, refused, terminated)
-                .handleAsync((done, failure) -> failure, Callers.orInline(Callers.threads(system)))
-                .thenCompose(failure -> erased.isDone()
-                        ? erased
-                        : CompletableFuture.failedFuture(
-                                failure != null ? failure : new IllegalStateException("This node has been stopped.")));
-    }
-
-    /**
-     * The refusal to remove a replica.
-     *
-     * @param group the group's name
-     * @param node this node's name
-     * @return the exception
-     */
-    public static IllegalStateException stillMember(String group, String node) {
-        return new IllegalStateException("As far as " + node + " knows, it is a member of group " + group
-                + ", which counts on its data. Call members().remove(\"" + node + "\") first, or delete the group.");
-    }
-
-    /**
-     * Makes a client of a group that runs on other nodes.
-     *
-     * @param group the group's name
-     * @param commands the sealed interface of all its commands
-     * @param queries the sealed interface of all its queries, or null if it is asked none
-     * @return what callers hold
-     * @throws IllegalArgumentException if the settings are wrong or the types cannot be encoded
-     * @throws IllegalStateException if the group has a replica on this node, or the node is being stopped
-     */
+    /** See {@link io.murmuration.Murmuration#client(String, Class, Class)}. */
     public GroupClient client(String group, Class<?> commands, @Nullable Class<?> queries) {
-        GroupSettings settings = clientSettings();
-        BusyGroups.of(system); // A wrong setting fails here, and not in the Gateway.
-        List<Class<?>> asked = SealedTypes.members(commands);
-        Codec codec =
-                UserCodec.forClient(system, group, asked, queries == null ? List.of() : SealedTypes.members(queries));
-        CompletableFuture<Access> gateway = new CompletableFuture<>();
-        actor.tell(new NodeActor.StartGroup(
-                group,
-                settings.dispatcher(),
-                (routes, doors) -> ClientActor.create(
-                        group, settings, codec, routes, doors, contactsOf(settings, routes::nodes), gateway),
-                gateway));
-        Asker asker = new Asker(group, await(gateway), asked, codec, settings, Callers.threads(system));
-        return new GatewayClient(group, asker, settings);
+        return runtime.client(group, commands, queries);
     }
 
-    /** A client founds nothing: where no member is named its own name stands, and it asks whoever else is there. */
-    private GroupSettings clientSettings() {
-        Config config = system.settings().config();
-        boolean named = !config.getStringList(MEMBERS).isEmpty();
-        List<String> own = List.of(config.getString("murmuration.node"));
-        return GroupSettings.from(
-                named ? config : config.withValue(MEMBERS, ConfigValueFactory.fromIterable(own, "the node itself")));
-    }
-
-    /** The members first: other nodes need not have the group. */
-    private static Supplier<Collection<String>> contactsOf(
-            GroupSettings settings, Supplier<Collection<String>> contacts) {
-        return () -> {
-            Set<String> nodes = new LinkedHashSet<>(settings.founders());
-            nodes.addAll(contacts.get());
-            return nodes;
-        };
-    }
-
-    /**
-     * Stops this node's replica of a group, in order.
-     *
-     * @param group its name
-     * @return completed when it has stopped, on a thread that may block
-     */
+    /** See {@link io.murmuration.Murmuration#stop}. */
     public CompletionStage<Void> stop(String group) {
-        CompletableFuture<Void> stopped = new CompletableFuture<>();
-        actor.tell(new NodeActor.StopGroup(group, stopped));
-        return CompletableFuture.anyOf(stopped, terminated)
-                .whenCompleteAsync((done, failure) -> {}, Callers.orInline(Callers.threads(system)))
-                .thenAccept(done -> {});
+        return runtime.stop(group);
     }
 
-    /**
-     * The groups that have ended for good on this node although nobody stopped them.
-     *
-     * @return their names
-     */
+    /** See {@link io.murmuration.Murmuration#failed}. */
     public Set<String> failed() {
-        return Set.copyOf(failed);
-    }
-
-    private <T> T await(CompletableFuture<T> started) {
-        try {
-            CompletableFuture.anyOf(started, terminated)
-                    .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-        } catch (CompletionException failed) {
-            if (failed.getCause() instanceof IllegalStateException refused) {
-                throw refused;
-            }
-            throw new IllegalStateException("The group could not be started: " + failed.getCause(), failed);
-        }
-        if (!started.isDone()) {
-            throw new IllegalStateException("This node has been stopped; it starts no group.");
-        }
-        return started.join();
+        return runtime.failed();
     }
 }

@@ -9,13 +9,13 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What is said to a replica's Snapshots, and what it says on its own node. */
-sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Neighbours, Wire {
+public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, ReplicaRefs, Wire {
     /** What is said on the same node only. */
     sealed interface Local extends SnapshotsMessage {}
 
     /**
      * Read and decode the newest snapshot that the store has; one that is damaged is passed over for an older one. Said
-     * once, before {@link Neighbours}.
+     * once, before {@link ReplicaRefs}.
      *
      * @param replyTo receives one {@link Stored}
      */
@@ -51,7 +51,7 @@ sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Neighbours, Wi
     /**
      * The Machine has taken a snapshot. Answered with {@link TakeEnded}; until then it takes no other.
      *
-     * @param image what the Machine is at {@code last}, wrapped in {@link SnapshotCoder.Paused} if folding is paused
+     * @param image what the Machine is at {@code last}, wrapped in {@code SnapshotCoder.Paused} if folding is paused
      * @param last the last entry that is included
      */
     record Take(Object image, EntryId last) implements Local {}

@@ -7,7 +7,7 @@ import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.List;
 
 /** One actor's part of a replica's {@link io.murmuration.Status}. */
-sealed interface StatusPart {
+public sealed interface StatusPart {
     /**
      * What Election knows.
      *

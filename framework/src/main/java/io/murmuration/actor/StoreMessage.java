@@ -5,7 +5,7 @@ import io.murmuration.core.model.StoreRecord;
 import java.util.List;
 
 /** What is said to a replica's Store. */
-sealed interface StoreMessage permits Neighbours, StoreMessage.Write, StoreMessage.Finish {
+public sealed interface StoreMessage permits ReplicaRefs, StoreMessage.Write, StoreMessage.Finish {
     /** Whose records they are; sequences are counted per owner. */
     enum Owner {
         /** The GroupActor, while it founds. */

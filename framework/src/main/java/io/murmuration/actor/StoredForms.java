@@ -1,5 +1,12 @@
 package io.murmuration.actor;
 
+import io.murmuration.actor.cbor.CborMapping;
+import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.actor.codec.GroupCodec;
+import io.murmuration.actor.format.BinaryInput;
+import io.murmuration.actor.format.MalformedException;
+import io.murmuration.actor.format.RecordSerializer;
+import io.murmuration.actor.format.SnapshotFormat;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
@@ -29,7 +36,7 @@ public final class StoredForms {
     private final Serialization serialization;
     private final CborSerializer cbor;
     private final ClassLoader loader;
-    private final Map<String, CborForm> forms = new ConcurrentHashMap<>();
+    private final Map<String, CborMapping> forms = new ConcurrentHashMap<>();
 
     /**
      * What a stored snapshot begins with.
@@ -93,7 +100,8 @@ public final class StoredForms {
      */
     public static SnapshotHead snapshotHead(ByteBuffer beginning) {
         try {
-            return SnapshotFormat.head(new In(beginning.duplicate()));
+            SnapshotFormat.Head head = SnapshotFormat.head(new BinaryInput(beginning.duplicate()));
+            return new SnapshotHead(head.group(), head.last(), head.members());
         } catch (MalformedException | IllegalArgumentException e) {
             throw new CodecException(String.valueOf(e.getMessage()), e);
         }
@@ -120,7 +128,7 @@ public final class StoredForms {
     public Object command(Encoded command) {
         try {
             return isCbor(command)
-                    ? formOf(UserCodec.typeOf(command.manifest())).read(command.bytes())
+                    ? formOf(GroupCodec.typeOf(command.manifest())).read(command.bytes())
                     : serialization
                             .deserialize(command.bytes(), command.serializer(), command.manifest())
                             .get();
@@ -136,8 +144,8 @@ public final class StoredForms {
         }
     }
 
-    private CborForm formOf(String manifest) throws ClassNotFoundException {
-        CborForm form = forms.get(manifest);
+    private CborMapping formOf(String manifest) throws ClassNotFoundException {
+        CborMapping form = forms.get(manifest);
         if (form == null) {
             form = cbor.form(cbor.mapper().getTypeFactory().constructType(classOf(manifest)));
             forms.put(manifest, form);

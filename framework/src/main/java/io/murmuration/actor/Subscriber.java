@@ -1,7 +1,7 @@
 package io.murmuration.actor;
 
 /** One run of a stream that watches. Told from any thread. */
-interface Subscriber {
+public interface Subscriber {
     /**
      * Nothing will come any more.
      *

@@ -4,7 +4,7 @@ import io.murmuration.core.apply.Question;
 import io.murmuration.core.model.Members;
 
 /** What streams that watch say to a Gateway, and what Log says for them. */
-sealed interface WatchMessage extends GatewayMessage {
+public sealed interface WatchMessage extends GatewayMessage {
     /**
      * A stream runs. Said first.
      *

@@ -7,7 +7,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that crosses the wire: who speaks, in which group, and what. Encoded by {@link WireSerializer}. The receiver
+ * All that crosses the wire: who speaks, in which group, and what. Encoded by {@code WireSerializer}. The receiver
  * checks group and sender, then hands the body to its core.
  *
  * @param group the group's id, or null while the sender does not know it (founding, and a Gateway without a replica)

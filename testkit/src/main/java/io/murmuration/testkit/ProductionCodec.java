@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import io.murmuration.Group;
-import io.murmuration.actor.UserCodec;
+import io.murmuration.Murmuration;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
 import java.util.List;
@@ -52,7 +52,7 @@ public final class ProductionCodec {
      */
     public static Codec of(StateMachine<?> machine) {
         try {
-            return UserCodec.forGroup(system(), Group.of("test", machine));
+            return Murmuration.codec(system(), Group.of("test", machine));
         } catch (IllegalArgumentException refused) {
             throw new IllegalArgumentException(
                     refused.getMessage()

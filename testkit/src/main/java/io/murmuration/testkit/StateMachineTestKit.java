@@ -79,8 +79,8 @@ public final class StateMachineTestKit<S> {
     /**
      * Uses another codec than the {@link ProductionCodec}, for example that of an ActorSystem with other settings.
      *
-     * @param through what encodes and decodes them; {@link io.murmuration.actor.UserCodec#forGroup} makes what a group
-     *     in production has
+     * @param through what encodes and decodes them; {@link io.murmuration.Murmuration#codec} makes what a group in
+     *     production has
      * @return a kit with that codec
      */
     public StateMachineTestKit<S> encoding(Codec through) {

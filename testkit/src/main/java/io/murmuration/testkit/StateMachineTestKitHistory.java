@@ -1,6 +1,6 @@
 package io.murmuration.testkit;
 
-import io.murmuration.actor.UserCodec;
+import io.murmuration.actor.codec.GroupCodec;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
@@ -156,14 +156,14 @@ final class StateMachineTestKitHistory<S> {
             throw new AssertionError(what + " " + value + " cannot be decoded again: " + e.getMessage(), e);
         }
         // The production codec has compared more than equals does, and takes arrays by their contents.
-        if (!(codec instanceof UserCodec) && !value.equals(back)) {
+        if (!(codec instanceof GroupCodec) && !value.equals(back)) {
             throw new AssertionError(what + " " + value + " came back from its encoding as " + back + ". "
                     + orElse(Incomparable.say(value), "Look at what its class does not tell the serializer."));
         }
     }
 
     private void requireSnapshot(Object state) {
-        if (!(codec instanceof UserCodec)) {
+        if (!(codec instanceof GroupCodec)) {
             roundTrip("The state", state);
             return;
         }

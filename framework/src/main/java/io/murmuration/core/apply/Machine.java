@@ -33,9 +33,9 @@ public final class Machine<S> {
 
     private final String group;
     private final long hashEvery;
-    private final Folded<S> folded;
-    private final Taking taking;
-    private final Agreement agreement;
+    private final AppliedState<S> appliedState;
+    private final SnapshotTrigger trigger;
+    private final DivergenceDetector divergence;
     private final Watches watches;
 
     private final ArrayDeque<Pending> backlog = new ArrayDeque<>();
@@ -47,7 +47,7 @@ public final class Machine<S> {
 
     private long readsFrom;
 
-    private final Reads reads;
+    private final PendingReads reads;
 
     private record Pending(Entry entry, boolean answering) {}
 
@@ -82,11 +82,11 @@ public final class Machine<S> {
     public Machine(Blueprint<S> blueprint, Members base, S initial) {
         group = blueprint.group();
         hashEvery = blueprint.settings().hashEvery();
-        folded = new Folded<>(blueprint, base, initial);
-        taking = new Taking(blueprint.settings().snapshotBytes());
-        agreement = new Agreement(blueprint);
-        reads = new Reads(folded);
-        watches = new Watches(folded);
+        appliedState = new AppliedState<>(blueprint, base, initial);
+        trigger = new SnapshotTrigger(blueprint.settings().snapshotBytes());
+        divergence = new DivergenceDetector(blueprint);
+        reads = new PendingReads(appliedState);
+        watches = new Watches(appliedState);
     }
 
     /**
@@ -160,7 +160,7 @@ public final class Machine<S> {
             continues = false;
             return List.of();
         }
-        Answers answers = new Answers();
+        ReplyBatcher answers = new ReplyBatcher();
         List<Effect> notices = new ArrayList<>(0);
         EntryId before = applied();
         RuntimeException failure = foldSlice(answers, notices);
@@ -232,13 +232,13 @@ public final class Machine<S> {
         if (!hasState) {
             return List.of();
         }
-        taking.want();
+        trigger.want();
         return takeIfDue(new ArrayList<>(1));
     }
 
     /** The newest snapshot of this node cannot be read any more: {@link #snapshotNow} takes one even where it was. */
     public void snapshotLost() {
-        taking.lost();
+        trigger.lost();
     }
 
     /**
@@ -249,7 +249,7 @@ public final class Machine<S> {
      * @return what to do
      */
     public List<Effect> snapshotEnded(long index, boolean stored) {
-        taking.ended(index, stored);
+        trigger.ended(index, stored);
         return takeIfDue(new ArrayList<>(snapshotEncoded(index)));
     }
 
@@ -261,11 +261,11 @@ public final class Machine<S> {
      * @return what to do
      */
     public List<Effect> snapshotNeedsPause(long index) {
-        if (!taking.restarts(index, applied().index())) {
+        if (!trigger.restarts(index, applied().index())) {
             return List.of();
         }
         pausedAt = applied().index();
-        return List.of(new Effect.TakePaused(folded.image()));
+        return List.of(new Effect.TakePaused(appliedState.image()));
     }
 
     /**
@@ -322,7 +322,7 @@ public final class Machine<S> {
     public List<Effect> reported(Peer from, OutcomeHash hash) {
         List<Effect> effects = new ArrayList<>(0);
         // What was replayed at the start may belong to another branch of a fork, which is for the Log to find.
-        Diverged diverged = hash.index() <= readsFrom ? null : agreement.reported(from, hash, effects);
+        Diverged diverged = hash.index() <= readsFrom ? null : divergence.reported(from, hash, effects);
         if (diverged != null) {
             effects.add(new Effect.Stop(diverged));
         }
@@ -344,7 +344,7 @@ public final class Machine<S> {
      * @return the id of the last entry that was folded
      */
     public EntryId applied() {
-        return folded.applied();
+        return appliedState.applied();
     }
 
     /**
@@ -353,7 +353,7 @@ public final class Machine<S> {
      * @return the state at {@link #applied}
      */
     public S state() {
-        return folded.state();
+        return appliedState.state();
     }
 
     /**
@@ -371,7 +371,7 @@ public final class Machine<S> {
      * @return the time at {@link #applied}
      */
     public LogTime time() {
-        return folded.time();
+        return appliedState.time();
     }
 
     /**
@@ -380,7 +380,7 @@ public final class Machine<S> {
      * @return the members at {@link #applied}
      */
     public Members members() {
-        return folded.members();
+        return appliedState.members();
     }
 
     /**
@@ -389,7 +389,7 @@ public final class Machine<S> {
      * @return the chained hash at {@link #applied}; it says nothing while an upgrade is part of it
      */
     public long chain() {
-        return folded.chain();
+        return appliedState.chain();
     }
 
     /**
@@ -398,23 +398,23 @@ public final class Machine<S> {
      * @return the table at {@link #applied}
      */
     public Sessions sessions() {
-        return folded.sessions();
+        return appliedState.sessions();
     }
 
     /** Entries before the one that fails are folded, and their askers answered: the failure is not their fault. */
-    private @Nullable RuntimeException foldSlice(Answers answers, List<Effect> notices) {
+    private @Nullable RuntimeException foldSlice(ReplyBatcher answers, List<Effect> notices) {
         for (int count = 0; count < SLICE_ENTRIES; count++) {
             Pending next = backlog.peek();
             if (next == null) {
                 return null;
             }
             try {
-                folded.fold(next.entry(), next.answering() ? answers : null);
+                appliedState.fold(next.entry(), next.answering() ? answers : null);
             } catch (FoldFailed failure) {
                 return failure;
             }
             backlog.remove();
-            taking.folded(next.entry().size());
+            trigger.folded(next.entry().size());
             if (next.entry().index() % hashEvery == 0) {
                 Diverged diverged = compare(notices);
                 if (diverged != null) {
@@ -429,24 +429,24 @@ public final class Machine<S> {
     }
 
     private @Nullable Diverged compare(List<Effect> notices) {
-        OutcomeHash hash = folded.hash();
+        OutcomeHash hash = appliedState.hash();
         if (hash == null) {
-            agreement.passed(applied().index());
+            divergence.passed(applied().index());
             return null;
         }
         notices.add(new Effect.Report(hash, members()));
-        return agreement.own(hash, members(), notices);
+        return divergence.own(hash, members(), notices);
     }
 
     /** All but the reads that wait. A slice that is on its way will find what comes next. */
     private void become(Image<?> image) {
-        folded.restore(image);
+        appliedState.restore(image);
         pausedAt = NOT_PAUSED;
         hasState = true;
         backlog.clear();
         received = image.last();
-        taking.restored(image.last().index());
-        agreement.restored(image.last().index());
+        trigger.restored(image.last().index());
+        divergence.restored(image.last().index());
         watches.stateArrived();
     }
 
@@ -456,8 +456,8 @@ public final class Machine<S> {
     }
 
     private List<Effect> takeIfDue(List<Effect> effects) {
-        if (hasState && taking.begins(applied().index())) {
-            effects.add(new Effect.Take(folded.image()));
+        if (hasState && trigger.begins(applied().index())) {
+            effects.add(new Effect.Take(appliedState.image()));
         }
         return effects;
     }

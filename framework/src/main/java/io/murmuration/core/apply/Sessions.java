@@ -136,7 +136,7 @@ public final class Sessions {
     private static final class Session {
         private final long number;
         private final Gateway gateway;
-        private final Remembered outcomes = new Remembered();
+        private final ReplyCache outcomes = new ReplyCache();
         private long lowest = 1;
         private long usedMillis;
 

@@ -22,18 +22,18 @@ public final class Watches {
     /** An answer that has reached this size gets no further command. */
     static final long BATCH_BYTES = 256 << 10;
 
-    private final Folded<?> folded;
+    private final AppliedState<?> appliedState;
     private final Map<Watcher, Question> waiting = new LinkedHashMap<>();
     private boolean hasState = true;
     private @Nullable Object source;
 
-    Watches(Folded<?> folded) {
-        this.folded = folded;
+    Watches(AppliedState<?> appliedState) {
+        this.appliedState = appliedState;
     }
 
     /** {@return the bytes of what is remembered for those who watch} */
     public long bytes() {
-        return folded.history().bytes();
+        return appliedState.history().bytes();
     }
 
     /**
@@ -42,7 +42,7 @@ public final class Watches {
      * @param bytes as {@link #bytes} counts
      */
     public void keep(long bytes) {
-        folded.history().keep(bytes);
+        appliedState.history().keep(bytes);
     }
 
     /** There is no state: who asks waits until it has been taken over. */
@@ -85,12 +85,12 @@ public final class Watches {
 
     /** Whether those who wait must be told before more is folded: else what they wait for might be forgotten. */
     boolean mustBeTold() {
-        return !waiting.isEmpty() && folded.history().movesOn();
+        return !waiting.isEmpty() && appliedState.history().movesOn();
     }
 
     /** What has been folded is told to those who wait for it. */
     void tell(List<Effect> effects) {
-        folded.history().told();
+        appliedState.history().told();
         for (Iterator<Question> each = waiting.values().iterator(); each.hasNext(); ) {
             Question question = each.next();
             Told told = answer(question);
@@ -105,11 +105,11 @@ public final class Watches {
         if (question instanceof Question.Changes changes) {
             return changes(changes.from());
         }
-        long applied = folded.applied().index();
+        long applied = appliedState.applied().index();
         if (question instanceof Question.Newest newest) {
             boolean another =
-                    folded.history().newest() > newest.seen() || (replaces(newest) && applied >= newest.seen());
-            return another ? new Told.State(folded.state(), applied, source) : null;
+                    appliedState.history().newest() > newest.seen() || (replaces(newest) && applied >= newest.seen());
+            return another ? new Told.State(appliedState.state(), applied, source) : null;
         }
         return new Told.Changes(new ArrayList<>(0), applied + 1);
     }
@@ -120,7 +120,7 @@ public final class Watches {
     }
 
     private @Nullable Told changes(long from) {
-        History history = folded.history();
+        WatchHistory history = appliedState.history();
         if (from < history.oldest()) {
             return new Told.Forgotten(from, history.oldest(), history.folded(from));
         }

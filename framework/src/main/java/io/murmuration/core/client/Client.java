@@ -1,6 +1,7 @@
 package io.murmuration.core.client;
 
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Order;
@@ -19,14 +20,14 @@ public final class Client {
     private static final String RECOVERING = "The replica is being started.";
 
     private final LeaderSearch search;
-    private final Commands commands;
-    private final Reads reads;
+    private final CommandTracker commands;
+    private final ReadTracker reads;
     private final ClientSettings settings;
     private final RandomGenerator random;
-    private final Orders orders;
+    private final AdminRequestTracker adminRequests;
     private final String group;
     /** Only a node without a replica has any. */
-    private @Nullable Queries queries;
+    private @Nullable QueryTracker queries;
 
     private List<String> nodes;
 
@@ -47,10 +48,10 @@ public final class Client {
         group = settings.group();
         nodes = settings.members();
         search = new LeaderSearch(settings);
-        commands = new Commands(settings, search, random);
+        commands = new CommandTracker(settings, search, random);
         UUID life = new UUID(random.nextLong(), random.nextLong());
-        reads = new Reads(settings, search, life, RECOVERING);
-        orders = new Orders(settings, search, life);
+        reads = new ReadTracker(settings, search, life, RECOVERING);
+        adminRequests = new AdminRequestTracker(settings, search, life);
     }
 
     /**
@@ -128,15 +129,15 @@ public final class Client {
     public List<Effect> order(Request request, Order order, long now) {
         List<Effect> out = new ArrayList<>(0);
         if (admit(request, out)) {
-            orders.order(request, order, now, out);
+            adminRequests.order(request, order, now, out);
         }
         return proceed(now, out);
     }
 
-    private Queries queries() {
-        Queries known = queries;
+    private QueryTracker queries() {
+        QueryTracker known = queries;
         if (known == null) {
-            known = new Queries(settings, new UUID(random.nextLong(), random.nextLong()));
+            known = new QueryTracker(settings, new UUID(random.nextLong(), random.nextLong()));
             known.nodes(nodes);
             queries = known;
         }
@@ -202,7 +203,7 @@ public final class Client {
         String notJoined = joined ? "" : whyDown;
         commands.expire(now, notJoined, out);
         reads.expire(now, out);
-        orders.expire(now, out);
+        adminRequests.expire(now, out);
         commands.retry(now);
         reads.retry(now);
         if (queries != null) {
@@ -218,9 +219,9 @@ public final class Client {
      * @return a time, or {@code Long.MAX_VALUE} for never
      */
     public long wakeAt() {
-        long at = Moment.earlier(Moment.earlier(commands.wakeAt(), reads.wakeAt()), orders.wakeAt());
-        at = at == Moment.NEVER ? at : Moment.earlier(at, search.resumeAt());
-        return queries == null ? at : Moment.earlier(at, queries.wakeAt());
+        long at = Deadline.earlier(Deadline.earlier(commands.wakeAt(), reads.wakeAt()), adminRequests.wakeAt());
+        at = at == Deadline.NEVER ? at : Deadline.earlier(at, search.resumeAt());
+        return queries == null ? at : Deadline.earlier(at, queries.wakeAt());
     }
 
     /**
@@ -338,7 +339,7 @@ public final class Client {
         } else if (answer instanceof ClientRpc.QueryRefused refused && queries != null) {
             queries.refused(from, refused, now);
         } else if (answer instanceof ClientRpc.Ruled ruled) {
-            orders.ruled(from, ruled, now, out);
+            adminRequests.ruled(from, ruled, now, out);
         }
         return proceed(now, out);
     }
@@ -369,7 +370,7 @@ public final class Client {
         if (queries != null) {
             queries.close(why, out);
         }
-        orders.close(why, out);
+        adminRequests.close(why, out);
         return out;
     }
 
@@ -382,7 +383,7 @@ public final class Client {
         if (closed == null) {
             return true;
         }
-        out.add(new Effect.Fail(request.number(), Failure.CLOSED, Sentences.closed(group, closed)));
+        out.add(new Effect.Fail(request.number(), Failure.CLOSED, ErrorMessages.closed(group, closed)));
         return false;
     }
 
@@ -402,7 +403,7 @@ public final class Client {
             if (queries != null) {
                 queries.send(now, out);
             }
-            orders.send(now, out);
+            adminRequests.send(now, out);
         }
         return out;
     }

@@ -24,8 +24,8 @@ public record ClientView(
         @Nullable Refusal refusal,
         @Nullable String leader,
         @Nullable String lastRefusal) {
-    static ClientView of(Backlog backlog, LeaderSearch search, long bytesMax, long now) {
-        Pending oldest = backlog.oldest();
+    static ClientView of(CommandBacklog backlog, LeaderSearch search, long bytesMax, long now) {
+        PendingCommand oldest = backlog.oldest();
         return new ClientView(
                 backlog.size(),
                 backlog.bytes(),

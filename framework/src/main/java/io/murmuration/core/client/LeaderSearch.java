@@ -1,6 +1,7 @@
 package io.murmuration.core.client;
 
 import io.murmuration.core.model.ClientRpc.Refusal;
+import io.murmuration.core.model.Deadline;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,7 +32,7 @@ final class LeaderSearch {
     private int hops;
     private long term;
     private @Nullable String elected;
-    private long resumeAt = Moment.NEVER;
+    private long resumeAt = Deadline.NEVER;
     private @Nullable String lastRefusal;
     /** The node that did not answer last, until the others have been asked or it answers. */
     private @Nullable String silent;
@@ -60,7 +61,7 @@ final class LeaderSearch {
 
     /** Whether nothing is to be sent for the moment. */
     boolean paused() {
-        return resumeAt != Moment.NEVER;
+        return resumeAt != Deadline.NEVER;
     }
 
     long resumeAt() {
@@ -170,7 +171,7 @@ final class LeaderSearch {
 
     /** The pause is over: try whom the Election names, or the next member. */
     void resume(long now) {
-        if (!Moment.reached(resumeAt, now)) {
+        if (!Deadline.due(resumeAt, now)) {
             return;
         }
         hops = 0;
@@ -198,6 +199,6 @@ final class LeaderSearch {
         node = next;
         known = isKnown;
         turns++;
-        resumeAt = Moment.NEVER;
+        resumeAt = Deadline.NEVER;
     }
 }

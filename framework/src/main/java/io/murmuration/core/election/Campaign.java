@@ -66,30 +66,30 @@ final class Campaign {
      * Log has told its position: "To begin an election, a follower ... votes for itself and issues RequestVote RPCs"
      * (§5.2).
      */
-    void ask(Desk desk, EntryId ownLast, Members counting, long now) {
+    void ask(ElectionState state, EntryId ownLast, Members counting, long now) {
         asked = true;
         if (role == Role.CANDIDATE) {
-            desk.timer.asksForVotes(now - begunAt);
+            state.timer.asksForVotes(now - begunAt);
         }
         last = ownLast;
         members = counting;
-        if (counting.votes(desk.self)) {
-            granted.add(desk.self);
+        if (counting.votes(state.self)) {
+            granted.add(state.self);
         }
-        others(desk.self)
-                .forEach(peer -> desk.send(
+        others(state.self)
+                .forEach(peer -> state.send(
                         peer,
                         role == Role.CANDIDATE
-                                ? new RequestVote(desk.term(), last, transfer)
-                                : new PreVote(desk.term() + 1, last)));
+                                ? new RequestVote(state.term(), last, transfer)
+                                : new PreVote(state.term() + 1, last)));
     }
 
     /** Asks whoever has not agreed a second time for a pre-vote, with the position of the first time. */
-    void askAgain(Desk desk) {
+    void askAgain(ElectionState state) {
         if (asked) {
-            others(desk.self).stream()
+            others(state.self).stream()
                     .filter(peer -> !granted.contains(peer))
-                    .forEach(peer -> desk.send(peer, new PreVote(desk.term() + 1, last)));
+                    .forEach(peer -> state.send(peer, new PreVote(state.term() + 1, last)));
         }
     }
 
@@ -109,10 +109,10 @@ final class Campaign {
      * @param other who asked for this node's pre-vote and got it
      * @param ownLast the last entry of this node's log
      */
-    boolean yieldsTo(Purpose.PreVoteOf other, EntryId ownLast, Desk desk) {
+    boolean yieldsTo(FencePurpose.PreVoteOf other, EntryId ownLast, ElectionState state) {
         boolean first = ownLast.equals(other.request().last())
-                && desk.self.node().compareTo(other.asker().node()) < 0;
-        return role == Role.PRE_CANDIDATE && !first && desk.members.votes(other.asker());
+                && state.self.node().compareTo(other.asker().node()) < 0;
+        return role == Role.PRE_CANDIDATE && !first && state.members.votes(other.asker());
     }
 
     /** Somebody agreed, in answer to this candidacy's role and term. */

@@ -1,6 +1,7 @@
 package io.murmuration.core.election;
 
 import io.murmuration.core.model.Ballot;
+import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.HandOverStep;
@@ -31,8 +32,8 @@ import java.util.random.RandomGenerator;
  * </ul>
  */
 public final class Election {
-    private final Desk desk;
-    private final Roles roles;
+    private final ElectionState state;
+    private final RoleTransitions roles;
     private boolean draining;
 
     /**
@@ -44,8 +45,8 @@ public final class Election {
      * @param random draws the timers
      */
     public Election(Peer self, ElectionSettings settings, Ballot recovered, RandomGenerator random) {
-        this.desk = new Desk(self, settings, recovered, random);
-        this.roles = new Roles(desk);
+        this.state = new ElectionState(self, settings, recovered, random);
+        this.roles = new RoleTransitions(state);
     }
 
     /**
@@ -56,7 +57,7 @@ public final class Election {
      */
     public List<Effect> start(long now) {
         roles.start(now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -69,7 +70,7 @@ public final class Election {
      */
     public List<Effect> received(Peer from, ElectionRpc message, long now) {
         roles.received(from, message, now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -80,11 +81,11 @@ public final class Election {
      * @return what to do
      */
     public List<Effect> written(long sequence, long now) {
-        desk.written(sequence, now);
-        if (desk.ballots.termIsDurable()) {
-            desk.emitAll(desk.fences.ask(desk.term(), now));
+        state.written(sequence, now);
+        if (state.ballots.termIsDurable()) {
+            state.emitAll(state.fences.ask(state.term(), now));
         }
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -100,7 +101,7 @@ public final class Election {
      */
     public List<Effect> fenced(long term, long attempt, EntryId last, Members members, boolean mayStand, long now) {
         roles.fenced(term, attempt, last, members, mayStand, now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -112,7 +113,7 @@ public final class Election {
      */
     public List<Effect> termSeen(long term, long now) {
         roles.adoptIfHigher(term, now, "this node's Log");
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -125,7 +126,7 @@ public final class Election {
      */
     public List<Effect> leaderHeard(long term, String leader, long now) {
         roles.leaderHeard(term, leader, now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -138,7 +139,7 @@ public final class Election {
      */
     public List<Effect> membersChanged(Members members, boolean mayStand, long now) {
         roles.changeMembers(members, mayStand, now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -150,7 +151,7 @@ public final class Election {
      */
     public List<Effect> steppedDown(long term, long now) {
         roles.steppedDown(term, now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -166,7 +167,7 @@ public final class Election {
      */
     public List<Effect> confirmRead(String asker, UUID life, long id, long index, long term, long now) {
         roles.confirmRead(asker, life, id, index, term, now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -180,9 +181,9 @@ public final class Election {
      * @return what to do
      */
     public List<Effect> logPulse(EntryId last, long commit, long durable, long written, long now) {
-        desk.pulses.logAnswered(last, commit, durable, written, now);
+        state.stalls.logAnswered(last, commit, durable, written, now);
         roles.pulsed(now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -193,9 +194,9 @@ public final class Election {
      * @return what to do
      */
     public List<Effect> machinePulse(long applied, long now) {
-        desk.pulses.machineAnswered(applied, now);
+        state.stalls.machineAnswered(applied, now);
         roles.pulsed(now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -208,7 +209,7 @@ public final class Election {
      */
     public List<Effect> handOver(long term, HandOverStep step, long now) {
         roles.handOver(term, step, now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -229,7 +230,7 @@ public final class Election {
      */
     public List<Effect> retire(long now) {
         roles.retire(now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -242,7 +243,7 @@ public final class Election {
      */
     public List<Effect> silent(String node, long since, long now) {
         roles.silent(node, since, now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -256,7 +257,7 @@ public final class Election {
      */
     public List<Effect> gone(String node, long now) {
         roles.gone(node, now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -268,7 +269,7 @@ public final class Election {
      */
     public List<Effect> wake(long now) {
         tick(false, now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -280,7 +281,7 @@ public final class Election {
     public List<Effect> drained(long now) {
         draining = false;
         tick(true, now);
-        return desk.take();
+        return state.take();
     }
 
     /**
@@ -289,8 +290,8 @@ public final class Election {
      * @return nanoseconds on the clock that {@code now} is read from; Long.MAX_VALUE for never
      */
     public long wakeAt() {
-        long deadline = draining ? Times.NEVER : roles.deadline();
-        return Times.earlier(Times.earlier(roles.beatAt(), deadline), patience());
+        long deadline = draining ? Deadline.NEVER : roles.deadline();
+        return Deadline.earlier(Deadline.earlier(roles.beatAt(), deadline), patience());
     }
 
     /**
@@ -313,27 +314,27 @@ public final class Election {
     }
 
     private void tick(boolean drained, long now) {
-        long slack = desk.timeout / 4;
-        if (Times.reached(patience(), now)) {
-            desk.ballots.checkPatience(slack, now);
-            desk.fences.checkPatience(slack, now);
+        long slack = state.timeout / 4;
+        if (Deadline.due(patience(), now)) {
+            state.ballots.checkPatience(slack, now);
+            state.fences.checkPatience(slack, now);
         }
-        if (Times.reached(roles.beatAt(), now)) {
+        if (Deadline.due(roles.beatAt(), now)) {
             roles.beat(now);
         }
-        if (draining || !Times.reached(roles.deadline(), now)) {
+        if (draining || !Deadline.due(roles.deadline(), now)) {
             return;
         }
         // After a pause, what proves that the leader or a majority is alive may wait in the mailbox.
-        if (!drained && Times.missed(roles.deadline(), now, slack)) {
+        if (!drained && Deadline.missed(roles.deadline(), now, slack)) {
             draining = true;
-            desk.emit(new Effect.Drain());
+            state.emit(new Effect.Drain());
         } else {
             roles.deadlineReached(now);
         }
     }
 
     private long patience() {
-        return Times.earlier(desk.ballots.patience(), desk.fences.patience());
+        return Deadline.earlier(state.ballots.patience(), state.fences.patience());
     }
 }

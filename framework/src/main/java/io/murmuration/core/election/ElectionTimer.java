@@ -1,5 +1,6 @@
 package io.murmuration.core.election;
 
+import io.murmuration.core.model.Deadline;
 import java.util.random.RandomGenerator;
 
 /**
@@ -13,7 +14,7 @@ final class ElectionTimer {
     private final long timeout;
     private final RandomGenerator random;
     private long startedAt;
-    private long deadline = Times.NEVER;
+    private long deadline = Deadline.NEVER;
     /** How long this node's last vote for itself took; T before there was one. */
     private long took;
 
@@ -53,7 +54,7 @@ final class ElectionTimer {
 
     /** Brings it forward, if it is later. */
     void noLaterThan(long at) {
-        deadline = Times.earlier(deadline, at);
+        deadline = Deadline.earlier(deadline, at);
     }
 
     long deadline() {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * T gets one heartbeat each T/2, since the transport queues whatever is sent and delivers it late.
  *
  * <p>Last, applied, health and priority of each follower arrive by its heartbeat replies; whether one of them should
- * lead instead is {@link Succession}'s business. With a {@link Lease} a read waits for no round.
+ * lead instead is {@link TransferCoordinator}'s business. With a {@link Lease} a read waits for no round.
  *
  * <p>Where nothing has gone on for T, and all others say so too, the group dozes: rounds start each
  * {@link #DOZE_TIMEOUTS} T only, and a follower counts as heard until its node is said to be silent. That stands in for
@@ -36,11 +36,11 @@ final class Leadership {
     /** A group falls asleep only if the others are not further behind than so many rounds. */
     private static final int ROUNDS_BEHIND_MAX = 5;
 
-    private final Desk desk;
-    private final Reads reads = new Reads();
-    private final TreeMap<Peer, Follower> followers = new TreeMap<>();
+    private final ElectionState state;
+    private final ReadIndexQueue reads = new ReadIndexQueue();
+    private final TreeMap<Peer, FollowerContact> followers = new TreeMap<>();
     private final Lease lease;
-    private final Succession succession;
+    private final TransferCoordinator transfers;
     private long round;
     private long beatAt;
     private long quorumCheckAt;
@@ -53,13 +53,13 @@ final class Leadership {
 
     private boolean dozing;
 
-    Leadership(Desk desk, long now) {
-        this.desk = desk;
+    Leadership(ElectionState state, long now) {
+        this.state = state;
         this.beatAt = now;
-        this.quorumCheckAt = now + desk.timeout;
-        this.lease = new Lease(desk.settings.leaseNanos());
-        this.succession = new Succession(desk, this::votersHeard, lease, now);
-        desk.pulses.leads(now);
+        this.quorumCheckAt = now + state.timeout;
+        this.lease = new Lease(state.settings.leaseNanos());
+        this.transfers = new TransferCoordinator(state, this::votersHeard, lease, now);
+        state.stalls.leads(now);
         meet(now);
     }
 
@@ -78,34 +78,34 @@ final class Leadership {
      * a pulse.
      */
     void startRound(long now) {
-        boolean quietForT = desk.settings.dozes() && isQuietForT(now);
+        boolean quietForT = state.settings.dozes() && isQuietForT(now);
         boolean dozed = dozing;
         fallAsleep(quietForT && all(follower -> dozes(follower) && (!dozing || follower.answered == round)), now);
         offers = quietForT && (dozing || !dozed);
         begin(now);
-        beatAt = now + desk.timeout / 10;
+        beatAt = now + state.timeout / 10;
         if (dozing) {
             // All groups of a node at the same moments, so that their heartbeats leave in one message.
-            long span = DOZE_TIMEOUTS * desk.timeout;
+            long span = DOZE_TIMEOUTS * state.timeout;
             beatAt = now + span - Math.floorMod(now, span);
-            quorumCheckAt = beatAt + desk.timeout;
+            quorumCheckAt = beatAt + state.timeout;
         }
         String told = "";
-        for (Map.Entry<Peer, Follower> each : followers.entrySet()) {
-            Follower follower = each.getValue();
-            boolean silent = !dozing && now - follower.heardAt >= desk.timeout;
-            if (!silent || now - follower.sentAt >= desk.timeout / 2) {
+        for (Map.Entry<Peer, FollowerContact> each : followers.entrySet()) {
+            FollowerContact follower = each.getValue();
+            boolean silent = !dozing && now - follower.heardAt >= state.timeout;
+            if (!silent || now - follower.sentAt >= state.timeout / 2) {
                 follower.sentAt = now;
                 // Two lives of one node have one name, and stand next to each other.
                 if (!told.equals(each.getKey().node())) {
                     told = each.getKey().node();
-                    desk.send(each.getKey(), new Heartbeat(desk.term(), round, offers));
+                    state.send(each.getKey(), new Heartbeat(state.term(), round, offers));
                 }
             }
         }
-        desk.askPulses(now);
+        state.askPulses(now);
         confirmed();
-        succession.look(now);
+        transfers.look(now);
     }
 
     /**
@@ -121,13 +121,13 @@ final class Leadership {
         }
         begin(now);
         List<Peer> asked = new ArrayList<>();
-        asked.add(desk.self);
+        asked.add(state.self);
         for (Peer next : quickest()) {
-            if (Quorum.reached(desk.members, asked::contains)) {
+            if (Quorum.reached(state.members, asked::contains)) {
                 break;
             }
             asked.add(next);
-            desk.send(next, new Heartbeat(desk.term(), round));
+            state.send(next, new Heartbeat(state.term(), round));
         }
         confirmed();
     }
@@ -139,15 +139,15 @@ final class Leadership {
 
     private List<Peer> quickest() {
         return followers.entrySet().stream()
-                .filter(each -> desk.members.votes(each.getKey()))
-                .sorted(Map.Entry.comparingByValue(Follower.QUICKEST))
+                .filter(each -> state.members.votes(each.getKey()))
+                .sorted(Map.Entry.comparingByValue(FollowerContact.QUICKEST))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     /** A reply of this term. */
     void answered(Peer from, HeartbeatReply reply, long now) {
-        Follower follower = followers.get(from);
+        FollowerContact follower = followers.get(from);
         if (follower == null || reply.round() > round) {
             return;
         }
@@ -176,11 +176,11 @@ final class Leadership {
         rouse(now);
         quiet = false;
         if (lease.holds(now)) {
-            Reads.ready(desk, asker, life, id, index);
+            ReadIndexQueue.ready(state, asker, life, id, index);
             return;
         }
         if (reads.isFull()) {
-            Reads.refuse(desk, asker, life, id, ClientRpc.Refusal.OVERLOADED, desk.self.node());
+            ReadIndexQueue.refuse(state, asker, life, id, ClientRpc.Refusal.OVERLOADED, state.self.node());
             return;
         }
         reads.add(asker, life, id, index, round + 1);
@@ -191,10 +191,10 @@ final class Leadership {
 
     /** Whether a majority, this node included, was heard within T (check-quorum, thesis 6.2). Asked again T later. */
     boolean hasQuorum(long now) {
-        quorumCheckAt = now + desk.timeout;
-        return Quorum.reached(desk.members, peer -> {
-            Follower follower = followers.get(peer);
-            return peer.equals(desk.self) || (follower != null && now - follower.heardAt < desk.timeout);
+        quorumCheckAt = now + state.timeout;
+        return Quorum.reached(state.members, peer -> {
+            FollowerContact follower = followers.get(peer);
+            return peer.equals(state.self) || (follower != null && now - follower.heardAt < state.timeout);
         });
     }
 
@@ -214,13 +214,13 @@ final class Leadership {
     /** Log has a part in a hand-over. */
     void handOver(HandOverStep step, long now) {
         askAgain(now);
-        succession.step(step, now);
+        transfers.step(step, now);
     }
 
     /** This node is being stopped. */
     void retire(long now) {
         askAgain(now);
-        succession.retire(now);
+        transfers.retire(now);
     }
 
     /** Leadership is lost: whoever dozes on is told that its patience is of no use any more. */
@@ -229,19 +229,19 @@ final class Leadership {
             followers.keySet().forEach(this::wake);
         }
         if (dozing) {
-            desk.emit(new Effect.Doze(List.of()));
+            state.emit(new Effect.Doze(List.of()));
         }
-        reads.refuseAll(desk);
+        reads.refuseAll(state);
     }
 
     /** It may doze, and nobody will tell it any more that it relies on this node in vain. */
     private void wake(Peer peer) {
-        desk.send(peer, new Heartbeat(desk.term(), round));
+        state.send(peer, new Heartbeat(state.term(), round));
     }
 
     /** Something waits on this node: all are to answer again, and stalls are looked for. */
     void pulsed(long now) {
-        if (dozing && desk.pulses.waits()) {
+        if (dozing && state.stalls.waits()) {
             rouse(now);
             startRound(now);
         }
@@ -257,35 +257,35 @@ final class Leadership {
     }
 
     private boolean isQuietForT(long now) {
-        EntryId last = desk.pulses.last();
+        EntryId last = state.stalls.last();
         boolean before = quiet;
-        quiet = desk.pulses.settled(now)
+        quiet = state.stalls.settled(now)
                 && reads.isEmpty()
-                && succession.isAtEase()
+                && transfers.isAtEase()
                 && followers.entrySet().stream().allMatch(each -> isQuiet(each.getKey(), each.getValue(), last));
         if (!before || !quiet) {
             quietSince = now;
         }
-        return quiet && (dozing || now - quietSince >= desk.timeout);
+        return quiet && (dozing || now - quietSince >= state.timeout);
     }
 
     /** It answers, is well, has all that this node has, and nobody would rather have it lead. */
-    private boolean isQuiet(Peer peer, Follower follower, EntryId last) {
+    private boolean isQuiet(Peer peer, FollowerContact follower, EntryId last) {
         HeartbeatReply said = follower.said;
         return said != null
                 && round - follower.answered <= ROUNDS_BEHIND_MAX
                 && said.healthy()
                 && said.last().equals(last)
-                && said.applied() == desk.pulses.applied()
-                && (said.priority() <= desk.settings.priority() || !desk.members.votes(peer));
+                && said.applied() == state.stalls.applied()
+                && (said.priority() <= state.settings.priority() || !state.members.votes(peer));
     }
 
-    private static boolean dozes(Follower follower) {
+    private static boolean dozes(FollowerContact follower) {
         HeartbeatReply said = follower.said;
         return said != null && said.dozes();
     }
 
-    private boolean all(Predicate<Follower> condition) {
+    private boolean all(Predicate<FollowerContact> condition) {
         return followers.values().stream().allMatch(condition);
     }
 
@@ -294,7 +294,7 @@ final class Leadership {
             rouse(now);
         } else if (!dozing) {
             dozing = true;
-            desk.emit(
+            state.emit(
                     new Effect.Doze(followers.keySet().stream().map(Peer::node).toList()));
         }
     }
@@ -318,9 +318,9 @@ final class Leadership {
                 follower.heardAt = since;
             }
         });
-        beatAt = now + desk.timeout / 10;
-        quorumCheckAt = now + desk.timeout;
-        desk.emit(new Effect.Doze(List.of()));
+        beatAt = now + state.timeout / 10;
+        quorumCheckAt = now + state.timeout;
+        state.emit(new Effect.Doze(List.of()));
     }
 
     /** Who is to take over must have answered a moment ago. */
@@ -334,16 +334,16 @@ final class Leadership {
     private void confirmed() {
         long round = confirmedRound();
         lease.confirmed(round);
-        reads.confirmed(round, desk);
+        reads.confirmed(round, state);
     }
 
     /** The other voters that were heard within T, with what they said last. */
-    private Collection<Standing> votersHeard(long now) {
-        List<Standing> heard = new ArrayList<>();
+    private Collection<VoterStatus> votersHeard(long now) {
+        List<VoterStatus> heard = new ArrayList<>();
         followers.forEach((peer, follower) -> {
             HeartbeatReply said = follower.said;
-            if (said != null && now - follower.heardAt < desk.timeout && desk.members.votes(peer)) {
-                heard.add(new Standing(peer, said, desk.members.voters().contains(peer)));
+            if (said != null && now - follower.heardAt < state.timeout && state.members.votes(peer)) {
+                heard.add(new VoterStatus(peer, said, state.members.voters().contains(peer)));
             }
         });
         return heard;
@@ -367,19 +367,19 @@ final class Leadership {
      * The latest round that a majority, this node included, has answered; a later answer includes the earlier rounds.
      */
     private long confirmedRound() {
-        return Quorum.agreed(desk.members, peer -> {
-            @Nullable Follower follower = followers.get(peer);
-            return peer.equals(desk.self) ? round : follower == null ? 0 : follower.answered;
+        return Quorum.agreed(state.members, peer -> {
+            @Nullable FollowerContact follower = followers.get(peer);
+            return peer.equals(state.self) ? round : follower == null ? 0 : follower.answered;
         });
     }
 
     private void meet(long now) {
         // Two lives of one node, while a lost disk is replaced: whichever is there answers, and counts as what it is.
-        List<Peer> others = desk.members.everyone().toList();
+        List<Peer> others = state.members.everyone().toList();
         followers.keySet().retainAll(others);
         others.stream()
-                .filter(peer -> !peer.node().equals(desk.self.node()))
-                .forEach(peer -> followers.computeIfAbsent(peer, met -> new Follower(now)));
+                .filter(peer -> !peer.node().equals(state.self.node()))
+                .forEach(peer -> followers.computeIfAbsent(peer, met -> new FollowerContact(now)));
     }
 
     void suspendLease(boolean suspended) {

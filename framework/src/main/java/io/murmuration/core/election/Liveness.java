@@ -1,5 +1,6 @@
 package io.murmuration.core.election;
 
+import io.murmuration.core.model.Deadline;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -69,10 +70,10 @@ public final class Liveness {
         /** Whether the last connection was closed before T had passed. */
         private boolean brief;
         /** Since when nobody listens there, as far as that is known. */
-        private long goneSince = Times.NEVER;
+        private long goneSince = Deadline.NEVER;
 
         private long pause;
-        private long tryAt = Times.NEVER;
+        private long tryAt = Deadline.NEVER;
     }
 
     private final long timeout;
@@ -137,7 +138,7 @@ public final class Liveness {
         line.open = true;
         line.openedAt = now;
         line.lost = false;
-        line.goneSince = Times.NEVER;
+        line.goneSince = Deadline.NEVER;
     }
 
     /**
@@ -182,7 +183,7 @@ public final class Liveness {
             return orders;
         }
         line.connecting = false;
-        if (line.lost && line.goneSince == Times.NEVER) {
+        if (line.lost && line.goneSince == Deadline.NEVER) {
             line.goneSince = now;
             line.pause = 0;
         }
@@ -219,9 +220,9 @@ public final class Liveness {
      * @return nanoseconds on the clock that {@code now} is read from; Long.MAX_VALUE for never
      */
     public long wakeAt() {
-        long at = Times.NEVER;
+        long at = Deadline.NEVER;
         for (Line line : lines.values()) {
-            at = Times.earlier(at, line.tryAt);
+            at = Deadline.earlier(at, line.tryAt);
         }
         return at;
     }
@@ -235,7 +236,7 @@ public final class Liveness {
     public List<Order> wake(long now) {
         List<Order> orders = new ArrayList<>();
         for (Map.Entry<String, Line> entry : lines.entrySet()) {
-            if (Times.reached(entry.getValue().tryAt, now)) {
+            if (Deadline.due(entry.getValue().tryAt, now)) {
                 attempt(entry.getKey(), entry.getValue(), orders);
             }
         }
@@ -245,7 +246,7 @@ public final class Liveness {
     private void attempt(String node, Line line, List<Order> orders) {
         line.attempt = ++attempts;
         line.connecting = true;
-        line.tryAt = Times.NEVER;
+        line.tryAt = Deadline.NEVER;
         orders.add(new Connect(node, line.attempt));
     }
 

@@ -10,8 +10,8 @@ final class PreVoteRule {
     private PreVoteRule() {}
 
     /**
-     * Whether the pre-vote is granted. Whether a leader was heard is {@link StickyRule}'s business, asked before and
-     * again.
+     * Whether the pre-vote is granted. Whether a leader was heard is {@link LeaderStickiness}'s business, asked before
+     * and again.
      *
      * @param ownTerm the voter's term
      * @param proposed the term in which the asker would campaign

@@ -16,46 +16,45 @@ final class SuccessorRule {
     private SuccessorRule() {}
 
     /** Whoever of those that are well has the most of the log. */
-    static Optional<Peer> furthest(Collection<Standing> heard) {
-        return mostOf(heard.stream().filter(Standing::fit).toList());
+    static Optional<Peer> furthest(Collection<VoterStatus> heard) {
+        return mostOf(heard.stream().filter(VoterStatus::fit).toList());
     }
 
     /** The furthest of those that are well and win by the votes of the others alone. */
-    static Optional<Peer> winner(Members members, Collection<Standing> heard) {
+    static Optional<Peer> winner(Members members, Collection<VoterStatus> heard) {
         return mostOf(heard.stream()
-                .filter(standing -> standing.fit() && wins(members, standing.last(), heard))
+                .filter(status -> status.fit() && wins(members, status.last(), heard))
                 .toList());
     }
 
     /** Of those that are well and have applied more than this, whoever has applied most. */
-    static Optional<Peer> appliedMore(long applied, Collection<Standing> heard) {
+    static Optional<Peer> appliedMore(long applied, Collection<VoterStatus> heard) {
         return heard.stream()
-                .filter(standing -> standing.fit() && standing.said().applied() > applied)
+                .filter(status -> status.fit() && status.said().applied() > applied)
                 .reduce((one, other) -> other.said().applied() > one.said().applied() ? other : one)
-                .map(Standing::peer);
+                .map(VoterStatus::peer);
     }
 
     /** Of those that are well, level and of a higher priority than this, whoever has the highest. */
-    static Optional<Peer> preferred(int priority, long level, Collection<Standing> heard) {
+    static Optional<Peer> preferred(int priority, long level, Collection<VoterStatus> heard) {
         return heard.stream()
-                .filter(standing -> standing.fit()
-                        && standing.said().priority() > priority
-                        && standing.last().index() >= level)
+                .filter(status -> status.fit()
+                        && status.said().priority() > priority
+                        && status.last().index() >= level)
                 .reduce((one, other) -> other.said().priority() > one.said().priority() ? other : one)
-                .map(Standing::peer);
+                .map(VoterStatus::peer);
     }
 
-    private static boolean wins(Members members, EntryId last, Collection<Standing> heard) {
+    private static boolean wins(Members members, EntryId last, Collection<VoterStatus> heard) {
         return Quorum.reached(
                 members,
                 voter -> heard.stream()
-                        .anyMatch(standing ->
-                                standing.peer().equals(voter) && last.atLeastAsUpToDateAs(standing.last())));
+                        .anyMatch(status -> status.peer().equals(voter) && last.atLeastAsUpToDateAs(status.last())));
     }
 
-    private static Optional<Peer> mostOf(Collection<Standing> some) {
+    private static Optional<Peer> mostOf(Collection<VoterStatus> some) {
         return some.stream()
                 .reduce((one, other) -> one.last().atLeastAsUpToDateAs(other.last()) ? one : other)
-                .map(Standing::peer);
+                .map(VoterStatus::peer);
     }
 }

@@ -126,7 +126,7 @@ public final class Founding {
     private final Map<String, UUID> empty = new TreeMap<>();
     private @Nullable UUID elsewhere;
     private @Nullable String obstacle;
-    private final Contacts contacts = new Contacts();
+    private final KnownNodes contacts = new KnownNodes();
 
     /**
      * A node that has read its store.
@@ -251,11 +251,12 @@ public final class Founding {
             return Optional.empty();
         }
         if (!founds) {
-            return Optional.of(first ? Sentences.notBootstrapped(node) : Sentences.notFounded(node, others));
+            return Optional.of(
+                    first ? BootstrapMessages.notBootstrapped(node) : BootstrapMessages.notFounded(node, others));
         }
         List<String> missing =
                 others.stream().filter(other -> !empty.containsKey(other)).toList();
-        return Optional.of(Sentences.founding(missing));
+        return Optional.of(BootstrapMessages.founding(missing));
     }
 
     /**
@@ -287,7 +288,7 @@ public final class Founding {
     public Optional<String> stranger(Peer from) {
         return members.named(from.node())
                 .filter(known -> !known.equals(from))
-                .map(known -> Sentences.stranger(known, from));
+                .map(known -> BootstrapMessages.stranger(known, from));
     }
 
     /**
@@ -388,7 +389,7 @@ public final class Founding {
     private List<Effect> heardOf(UUID known, Members named, Members atZero) {
         if (group != null || inFlight != null) {
             if (group != null && !group.equals(known)) {
-                obstacle = Sentences.anotherGroup(node, group, known);
+                obstacle = BootstrapMessages.anotherGroup(node, group, known);
             }
             return List.of();
         }
@@ -397,7 +398,9 @@ public final class Founding {
             return atZero.equals(Members.NONE) ? List.of() : persist(new StoreRecord.Founded(known, atZero));
         }
         elsewhere = elsewhere == null ? known : elsewhere;
-        obstacle = named.named(node).map(old -> Sentences.lostDisk(old, self)).orElse(Sentences.notAdded(node));
+        obstacle = named.named(node)
+                .map(old -> BootstrapMessages.lostDisk(old, self))
+                .orElse(BootstrapMessages.notAdded(node));
         return List.of();
     }
 }

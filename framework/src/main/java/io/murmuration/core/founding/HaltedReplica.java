@@ -142,11 +142,11 @@ public final class HaltedReplica {
     /** {@return the problem, what is known of the other members, and the remedy} */
     public String sentence() {
         if (halt instanceof Halt.Duplicate duplicate) {
-            return Sentences.duplicate(self.node(), duplicate, token());
+            return BootstrapMessages.duplicate(self.node(), duplicate, token());
         }
         Map<String, FoundingRpc.Forked> all = new TreeMap<>(reports);
         all.put(self.node(), report((Halt.Fork) halt));
-        return Sentences.fork(self.node(), (Halt.Fork) halt, all, continuedBy, mayResume() ? token() : null);
+        return BootstrapMessages.fork(self.node(), (Halt.Fork) halt, all, continuedBy, mayResume() ? token() : null);
     }
 
     /**

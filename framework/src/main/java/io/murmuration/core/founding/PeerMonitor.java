@@ -215,7 +215,8 @@ public final class PeerMonitor {
         if (rpc instanceof FoundingRpc.Leads leads && isDuplicateOf(leads.members())) {
             port.halt(new Halt.Duplicate(leads.group(), leads.members()));
         } else if (rpc instanceof FoundingRpc.Knows known) {
-            Notice notice = new Notice(from.node(), Sentences.otherGroup(self.node(), group, from.node(), known));
+            Notice notice =
+                    new Notice(from.node(), BootstrapMessages.otherGroup(self.node(), group, from.node(), known));
             if (others.heard(notice, now)) {
                 port.otherGroups(others.notices());
             }

@@ -93,7 +93,7 @@ final class Follower {
                     + previous + " that do not follow each other, or are of a later term.");
         }
         if (!AppendRule.matches(tail, state.commit(), previous)) {
-            EntryId hint = HintRule.hint(tail, state.commit(), previous);
+            EntryId hint = ConflictHint.hint(tail, state.commit(), previous);
             send(from.node(), new LogRpc.Mismatched(term, message.sequence(), hint));
             return;
         }
@@ -111,8 +111,8 @@ final class Follower {
             state.reportIfDeleted();
         }
         // Before an entry of its own term is committed a leader does not know what is (§8).
-        if (state.arrival().isAwaited() && message.commit() <= verified && tail.term(state.commit()) == term) {
-            state.arrival().level(state.commit());
+        if (state.startup().isAwaited() && message.commit() <= verified && tail.term(state.commit()) == term) {
+            state.startup().level(state.commit());
         }
     }
 
@@ -139,7 +139,7 @@ final class Follower {
     String whyApart() {
         Distrusted said = distrusted;
         return said == null
-                ? state.arrival().why(state)
+                ? state.startup().why(state)
                 : String.format(
                         Locale.ROOT,
                         "%s, which leads term %d, neither feeds nor counts this node, which does not hold what it had"
@@ -201,7 +201,7 @@ final class Follower {
 
     /** Nothing more is applied once the log is full, so no snapshot would come by itself if the last one failed. */
     private void makeRoom(long now) {
-        state.prefix().trim(Prefix.NO_PIN, now);
+        state.prefix().trim(CompactedPrefix.NO_PIN, now);
         if (!asked || Deadline.due(askAt, now)) {
             asked = true;
             askAt = now + Leader.ASK_TIMEOUTS * state.settings().timeoutNanos();

@@ -54,9 +54,9 @@ final class Leader {
     private final LogState state;
     private final Proposals proposals;
     private final Replication replication;
-    private final OrderDesk desk;
-    private final HandOver handOver;
-    private final Versions versions;
+    private final AdminRequestDeduplicator deduplicator;
+    private final LeadershipTransfer transfer;
+    private final PeerTypeSupport versions;
     private final SettingsCheck settings;
     private final Epoch epoch;
     private final long term;
@@ -66,8 +66,8 @@ final class Leader {
     private int lastSize;
 
     private final ArrayList<Read> reads = new ArrayList<>();
-    private final Change change;
-    private final Activation activation;
+    private final MembershipCoordinator coordinator;
+    private final FeatureActivation activation;
     /** Both clocks at one moment, from which the stamp of an entry that nobody proposed is reckoned. */
     private Moment clocks;
     /** When a snapshot may be asked for again. */
@@ -91,17 +91,23 @@ final class Leader {
         if (state.hasLineage()) {
             state.forks().leads(epoch);
         }
-        this.desk = new OrderDesk(state, term);
-        this.versions = new Versions(state.settings());
-        this.handOver = new HandOver(state, replication, desk, term);
+        this.deduplicator = new AdminRequestDeduplicator(state, term);
+        this.versions = new PeerTypeSupport(state.settings());
+        this.transfer = new LeadershipTransfer(state, replication, deduplicator, term);
         append(List.of(new Entry(new EntryId(noOp, term), at.millis(), new NoOp())), at.nanos());
         replication.probeAll(at.nanos());
         this.askAt = at.nanos();
         this.clocks = at;
-        this.change = new Change(
-                state, replication, desk, this::appendMembers, handOver::toBest, new EntryId(noOp, term), at.nanos());
-        this.activation = new Activation(
-                state, term, () -> change.isIdle() && !handOver.holdsBack(), this::appendMembers, at.nanos());
+        this.coordinator = new MembershipCoordinator(
+                state,
+                replication,
+                deduplicator,
+                this::appendMembers,
+                transfer::toBest,
+                new EntryId(noOp, term),
+                at.nanos());
+        this.activation = new FeatureActivation(
+                state, term, () -> coordinator.isIdle() && !transfer.holdsBack(), this::appendMembers, at.nanos());
     }
 
     long term() {
@@ -185,21 +191,21 @@ final class Leader {
 
     /** An operator orders something. */
     void control(String node, Control message, Moment at) {
-        if (!desk.admits(node, message)) {
+        if (!deduplicator.admits(node, message)) {
             return;
         }
         clocks = at;
-        Ruling settled = change.settled(message);
+        Ruling settled = coordinator.settled(message);
         if (message.order() instanceof Order.DeleteGroup || state.members().deleted()) {
-            desk.rule(node, message.which(), delete(at.nanos()));
+            deduplicator.rule(node, message.which(), delete(at.nanos()));
         } else if (settled != null) {
-            desk.rule(node, message.which(), settled);
+            deduplicator.rule(node, message.which(), settled);
         } else if (!(message.order() instanceof Order.HandOver order)) {
-            change.order(node, message, at.nanos());
-        } else if (own().equals(order.to()) && handOver.stays()) {
-            change.stay(node, message, at.nanos());
+            coordinator.order(node, message, at.nanos());
+        } else if (own().equals(order.to()) && transfer.stays()) {
+            coordinator.stay(node, message, at.nanos());
         } else {
-            handOver.ordered(node, message, order, at.nanos());
+            transfer.ordered(node, message, order, at.nanos());
         }
     }
 
@@ -210,7 +216,7 @@ final class Leader {
                     + " is active. Upgrade all members, and start or replace those that are missing.");
         }
         if (!state.members().deleted()) {
-            if (!change.isIdle() || handOver.holdsBack()) {
+            if (!coordinator.isIdle() || transfer.holdsBack()) {
                 return new Ruling.Underway("The deletion waits for a membership change or a leadership transfer.");
             }
             appendMembers(state.members().asDeleted(), now);
@@ -235,28 +241,28 @@ final class Leader {
     /** A node has said who it is in this life of its disk. */
     void met(Peer peer, Moment at) {
         clocks = at;
-        change.met(peer, at.nanos());
+        coordinator.met(peer, at.nanos());
     }
 
     /** A node has said that it belongs to another group of this name. */
     void strays(String node, UUID group) {
-        change.strays(node, group);
+        coordinator.strays(node, group);
     }
 
     /** What is being changed about the members, and what that waits for; or null. */
     @Nullable
     String change() {
-        return change.words();
+        return coordinator.words();
     }
 
     /** Leadership is to go to the best suited voter, for a reason of this Log's own. */
     void handOverToBest(long now) {
-        handOver.toBest(now);
+        transfer.toBest(now);
     }
 
     /** Election says something about a hand-over. */
     void handOver(HandOverStep step, long now) {
-        handOver.step(step, now);
+        transfer.step(step, now);
     }
 
     /**
@@ -264,7 +270,7 @@ final class Leader {
      * prior leader stops accepting new client requests" (thesis 3.10).
      */
     void flush(long now) {
-        while (!handOver.holdsBack() && !proposals.isEmpty() && mayBegin()) {
+        while (!transfer.holdsBack() && !proposals.isEmpty() && mayBegin()) {
             List<Entry> batch = proposals.take(state.tail().lastIndex(), term, BATCH_BYTES);
             lastSize = proposals.isEmpty() ? batch.size() : 0;
             append(batch, now);
@@ -290,7 +296,7 @@ final class Leader {
         } else if (message instanceof Mismatched mismatched) {
             replication.mismatched(from, mismatched, now);
         } else if (message instanceof TypesKnown known) {
-            Announcement announcement = Announcement.parse(known.types());
+            CapabilityAnnouncement announcement = CapabilityAnnouncement.parse(known.types());
             versions.told(from, announcement.names());
             activation.announced(from, announcement.featureLevel(), now);
             settings.announced(from, announcement.settings());
@@ -331,22 +337,22 @@ final class Leader {
 
     void wake(long now) {
         replication.wake(now);
-        change.wake(now);
+        coordinator.wake(now);
         activation.step(now);
-        if (handOver.wake(now)) {
+        if (transfer.wake(now)) {
             flush(now);
         }
     }
 
     long wakeAt() {
-        long at = Deadline.earlier(Deadline.earlier(replication.wakeAt(), change.wakeAt()), handOver.wakeAt());
+        long at = Deadline.earlier(Deadline.earlier(replication.wakeAt(), coordinator.wakeAt()), transfer.wakeAt());
         return Deadline.earlier(at, activation.wakeAt());
     }
 
     /** Leadership has ended. */
     void end(@Nullable String heard) {
-        String successor = heard == null ? handOver.successor() : heard;
-        handOver.leadershipEnded();
+        String successor = heard == null ? transfer.successor() : heard;
+        transfer.leadershipEnded();
         proposals.stepDown(state, successor);
         for (Read read : reads) {
             state.emit(new Effect.Answer(
@@ -368,7 +374,7 @@ final class Leader {
         return new LogView.Leading(
                 first > state.tail().lastIndex() ? null : new EntryId(first, term),
                 change(),
-                handOver.words(),
+                transfer.words(),
                 refusedAt == Deadline.NEVER ? -1 : now - refusedAt,
                 LogView.followers(replication, now),
                 activation.heldBackBy(now),
@@ -386,7 +392,7 @@ final class Leader {
                 batches.remove();
             }
             if (before < noOp) {
-                state.arrival().level(commit);
+                state.startup().level(commit);
                 reads.forEach(this::confirm);
                 reads.forEach(read -> replication.hurryNews(read.asker(), now));
                 reads.clear();
@@ -394,9 +400,9 @@ final class Leader {
         }
         flush(now);
         replication.feedAll(now);
-        change.step(now);
+        coordinator.step(now);
         activation.step(now);
-        handOver.advanced(now);
+        transfer.advanced(now);
         if (state.commit() > before && state.members().deleted()) {
             replication.tellAll(now);
             state.reportIfDeleted();

@@ -22,13 +22,13 @@ final class LogState {
     private final Peer self;
     private final LogSettings settings;
     private final LogTail tail;
-    private final Durability durability;
-    private final MembersRule members;
-    private final Feed feed = new Feed();
-    private final Prefix prefix;
+    private final DurabilityTracker durability;
+    private final ConfigurationHistory members;
+    private final ApplyWindow applyWindow = new ApplyWindow();
+    private final CompactedPrefix prefix;
     private final Members founded;
     private final Set<String> announcement;
-    private final Arrival arrival = new Arrival();
+    private final StartupCatchUp startup = new StartupCatchUp();
     private final ForkCheck forks;
     private final MetadataWrites metadata;
     private List<Effect> effects = new ArrayList<>();
@@ -44,15 +44,16 @@ final class LogState {
         this.settings = settings;
         this.bytesMax = settings.logBytesMax();
         this.tail = new LogTail(recovered.base(), recovered.entries(), settings.recentBytes());
-        this.durability = new Durability(tail.last());
-        this.members = new MembersRule(recovered.baseMembers(), recovered.base().index());
+        this.durability = new DurabilityTracker(tail.last());
+        this.members = new ConfigurationHistory(
+                recovered.baseMembers(), recovered.base().index());
         this.members.appended(recovered.entries());
         this.founded = recovered.founded();
-        this.announcement = Set.copyOf(Announcement.of(settings).toNames());
+        this.announcement = Set.copyOf(CapabilityAnnouncement.of(settings).toNames());
         this.commit = recovered.commit();
         this.forks = new ForkCheck(this, recovered.metadata().lineage());
         this.metadata = new MetadataWrites(this, recovered);
-        this.prefix = new Prefix(this, recovered.group());
+        this.prefix = new CompactedPrefix(this, recovered.group());
         this.mayStand = standing();
         this.wasMember = mayStand || members.named(self);
     }
@@ -65,7 +66,7 @@ final class LogState {
         return settings;
     }
 
-    /** What this node announces to each leader; see {@link Announcement}. */
+    /** What this node announces to each leader; see {@link CapabilityAnnouncement}. */
     Set<String> announcement() {
         return announcement;
     }
@@ -83,16 +84,16 @@ final class LogState {
         return tail;
     }
 
-    Durability durability() {
+    DurabilityTracker durability() {
         return durability;
     }
 
-    Prefix prefix() {
+    CompactedPrefix prefix() {
         return prefix;
     }
 
-    Arrival arrival() {
-        return arrival;
+    StartupCatchUp startup() {
+        return startup;
     }
 
     ForkCheck forks() {
@@ -199,7 +200,7 @@ final class LogState {
     /** Appends entries and hands them to the Store as one write. The list must be immutable. */
     void append(List<Entry> entries, long now) {
         tail.append(entries);
-        MembersRule.Since before = members.latest();
+        ConfigurationHistory.Since before = members.latest();
         members.appended(entries);
         tellMembers(before);
         long sequence = durability.begin(entries.get(0).index(), tail.lastIndex(), now);
@@ -214,7 +215,7 @@ final class LogState {
                     "Nothing at or below the commit index " + commit + " is ever removed, but " + from + " was to be.");
         }
         tail.truncate(from);
-        MembersRule.Since before = members.latest();
+        ConfigurationHistory.Since before = members.latest();
         members.truncated(from);
         tellMembers(before);
         append(entries, now);
@@ -233,7 +234,7 @@ final class LogState {
      */
     long install(EntryId last, Members at, @Nullable EntryId kept, long now) {
         long sequence = durability.install(last.index(), kept == null ? commit : kept.index(), now);
-        MembersRule.Since before = members.latest();
+        ConfigurationHistory.Since before = members.latest();
         if (kept == null) {
             tail.restart(last);
             members.truncated(last.index() + 1);
@@ -242,7 +243,7 @@ final class LogState {
         }
         members.restart(at, last.index());
         commit = last.index();
-        feed.suspend();
+        applyWindow.suspend();
         tellMembers(before);
         return sequence;
     }
@@ -253,7 +254,7 @@ final class LogState {
             throw new InvariantViolation(
                     "Commit " + index + " is below " + commit + " or behind the end " + tail.last() + " of the log.");
         }
-        MembersRule.Since latest = members.latest();
+        ConfigurationHistory.Since latest = members.latest();
         boolean settles = latest.index() > commit;
         commit = index;
         feedMachine();
@@ -270,29 +271,31 @@ final class LogState {
             throw new InvariantViolation("The Machine starts at " + index + ", but the log holds what follows "
                     + tail.base() + ", up to " + tail.last() + ".");
         }
-        feed.machineReady(index);
+        applyWindow.machineReady(index);
         commitTo(Math.max(commit, index));
     }
 
     void applied(long index) {
-        feed.applied(index);
-        tail.applied(feed.applied());
+        applyWindow.applied(index);
+        tail.applied(applyWindow.applied());
         feedMachine();
     }
 
     /** Up to where the Machine is known to need no entry any more. */
     long applied() {
-        return feed.applied();
+        return applyWindow.applied();
     }
 
     private void feedMachine() {
-        for (List<Entry> next = feed.next(tail, commit); !next.isEmpty(); next = feed.next(tail, commit)) {
+        for (List<Entry> next = applyWindow.next(tail, commit);
+                !next.isEmpty();
+                next = applyWindow.next(tail, commit)) {
             emit(new Effect.Committed(next, leading));
         }
     }
 
-    private void tellMembers(MembersRule.Since before) {
-        MembersRule.Since after = members.latest();
+    private void tellMembers(ConfigurationHistory.Since before) {
+        ConfigurationHistory.Since after = members.latest();
         boolean stood = mayStand;
         wasMember |= after.members().contains(self);
         mayStand = standing();

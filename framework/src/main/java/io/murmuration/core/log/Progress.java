@@ -300,7 +300,7 @@ final class Progress {
     long pin(long patience, long now) {
         long sign = state == State.SNAPSHOTTING ? pulledAt : heardAt;
         boolean waitedFor = pulled > 0 && state != State.DAMAGED && now - sign < patience;
-        return waitedFor ? Math.max(pulled, match) : Prefix.NO_PIN;
+        return waitedFor ? Math.max(pulled, match) : CompactedPrefix.NO_PIN;
     }
 
     /** The message that is answered, or null if it is no longer waited for. */

@@ -39,9 +39,9 @@ public final class ReplicatedLog {
     private long fence = CLOSED;
     private Follower follower;
     private @Nullable Leader leader;
-    private final Early early = new Early();
+    private final DeferredRequest deferred = new DeferredRequest();
     private final MembersDesk members;
-    private final Room room;
+    private final LogMemoryPolicy memoryPolicy;
 
     /**
      * The Log of a replica that has just started. All that was recovered is durable.
@@ -54,7 +54,7 @@ public final class ReplicatedLog {
         this.state = new LogState(self, settings, recovered);
         this.follower = new Follower(state, CLOSED);
         this.members = new MembersDesk(state, () -> leader);
-        this.room = new Room(state);
+        this.memoryPolicy = new LogMemoryPolicy(state);
     }
 
     /**
@@ -70,7 +70,7 @@ public final class ReplicatedLog {
             follower = new Follower(state, fence);
         }
         state.emit(new Effect.Fenced(fence, attempt, state.tail().last(), state.members(), state.mayStand()));
-        Early.Request waiting = early.take(fence);
+        DeferredRequest.Request waiting = deferred.take(fence);
         if (waiting != null) {
             request(waiting.from(), waiting.message(), now);
         }
@@ -125,7 +125,7 @@ public final class ReplicatedLog {
     public List<Effect> receive(Peer from, LogRpc message, long now) {
         if (message.term() > fence) {
             state.emit(new Effect.TermSeen(message.term()));
-            early.hold(from, message);
+            deferred.hold(from, message);
         } else if (message instanceof AppendEntries request) {
             request(from, request, now);
         } else if (message instanceof LogRpc.SnapshotOffer
@@ -160,7 +160,7 @@ public final class ReplicatedLog {
         if (leader != null) {
             leader.open(from.node(), message, at);
         } else {
-            Redirect.refuse(state, follower.hint(), from, message);
+            ClientRedirect.refuse(state, follower.hint(), from, message);
         }
         return state.takeEffects();
     }
@@ -170,7 +170,7 @@ public final class ReplicatedLog {
         if (leader != null) {
             leader.propose(from.node(), message, at);
         } else {
-            Redirect.refuse(state, follower.hint(), from, message);
+            ClientRedirect.refuse(state, follower.hint(), from, message);
         }
         return state.takeEffects();
     }
@@ -180,7 +180,7 @@ public final class ReplicatedLog {
         if (leader != null) {
             leader.readIndex(from.node(), message, now);
         } else {
-            Redirect.refuse(state, follower.hint(), from, message);
+            ClientRedirect.refuse(state, follower.hint(), from, message);
         }
         return state.takeEffects();
     }
@@ -190,7 +190,7 @@ public final class ReplicatedLog {
         if (leader != null) {
             leader.control(from.node(), message, at);
         } else {
-            Redirect.refuse(state, follower.hint(), from, message);
+            ClientRedirect.refuse(state, follower.hint(), from, message);
         }
         return state.takeEffects();
     }
@@ -234,9 +234,9 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** The node's memory is scarce, or is no more; see {@link Room#share}. */
+    /** The node's memory is scarce, or is no more; see {@link LogMemoryPolicy#share}. */
     public List<Effect> share(long bytes, boolean strict, long now) {
-        room.share(bytes, strict, pin(now), now);
+        memoryPolicy.share(bytes, strict, pin(now), now);
         return state.takeEffects();
     }
 
@@ -410,7 +410,7 @@ public final class ReplicatedLog {
     }
 
     private long pin(long now) {
-        return leader == null ? Prefix.NO_PIN : leader.pin(now);
+        return leader == null ? CompactedPrefix.NO_PIN : leader.pin(now);
     }
 
     private void endLeading() {

@@ -137,7 +137,7 @@ final class Replication {
         return progress != null
                 && progress.state() != Progress.State.DAMAGED
                 && progress.answered()
-                && silence(peer, now) < CatchUp.READY_TIMEOUTS * timeout();
+                && silence(peer, now) < LearnerCatchUp.READY_TIMEOUTS * timeout();
     }
 
     /** What is committed is told to all at once. */
@@ -219,7 +219,7 @@ final class Replication {
             return;
         }
         boolean behind = flight.previous() <= state.tail().base().index();
-        progress.probeFrom(HintRule.previous(state.tail(), flight.previous(), message.hint()) + 1);
+        progress.probeFrom(ConflictHint.previous(state.tail(), flight.previous(), message.hint()) + 1);
         if (!behind) {
             probe(progress, true, now);
         } else {
@@ -289,7 +289,7 @@ final class Replication {
 
     /** The index that the base must not pass, since a follower is on the way there. */
     long pin(long now) {
-        long pin = Prefix.NO_PIN;
+        long pin = CompactedPrefix.NO_PIN;
         for (Progress progress : followers.values()) {
             if (!progress.leaving()) {
                 pin = Math.min(pin, progress.pin(PULL_TIMEOUTS * timeout(), now));

@@ -43,4 +43,15 @@ public final class Deadline {
         long at = now + nanos;
         return at == NEVER ? at - 1 : at;
     }
+
+    /**
+     * {@return whether a deadline passed so long ago that this process must have been paused or overloaded}
+     *
+     * @param at the deadline, or {@link #NEVER}
+     * @param now the monotonic clock
+     * @param slack how late a healthy process may be, in nanoseconds
+     */
+    public static boolean missed(long at, long now, long slack) {
+        return at != NEVER && now - at > slack;
+    }
 }

@@ -32,13 +32,13 @@ public final class Snapshots {
 
     private final Peer self;
     private final SnapshotSettings settings;
-    private final Outbox out = new Outbox();
-    private final Saves saves = new Saves();
-    private final Intake intake;
-    private final Serving serving;
+    private final EffectBuffer out = new EffectBuffer();
+    private final SaveQueue saves = new SaveQueue();
+    private final SnapshotReceiver receiver;
+    private final SnapshotSender sender;
     private @Nullable Held newest;
-    private @Nullable Seeding seeding;
-    private @Nullable Replacement replacement;
+    private @Nullable StateRequester requester;
+    private @Nullable LostSnapshotReplacement replacement;
     /** Whether a snapshot of this node's Machine is being encoded or saved. */
     private boolean taking;
 
@@ -58,8 +58,8 @@ public final class Snapshots {
         this.self = self;
         this.settings = settings;
         this.newest = newest;
-        this.intake = new Intake(self, settings, out);
-        this.serving = new Serving(settings, out);
+        this.receiver = new SnapshotReceiver(self, settings, out);
+        this.sender = new SnapshotSender(settings, out);
     }
 
     /**
@@ -71,7 +71,7 @@ public final class Snapshots {
      * @param now the monotonic clock
      */
     public List<Effect> seed(long index, List<Peer> others, long now) {
-        seeding = new Seeding(settings, out, index, others, now);
+        requester = new StateRequester(settings, out, index, others, now);
         return wake(now);
     }
 
@@ -82,8 +82,8 @@ public final class Snapshots {
      * @param now the monotonic clock
      */
     public List<Effect> membersAre(Members members, long now) {
-        if (seeding != null) {
-            seeding.others(members.othersThan(self));
+        if (requester != null) {
+            requester.others(members.othersThan(self));
         }
         return wake(now);
     }
@@ -118,7 +118,7 @@ public final class Snapshots {
                     "it has " + bytes.size() + " bytes and exceeds murmuration.snapshot-bytes-max ("
                             + settings.bytesMax() + "); raise that on all nodes, or split the state into more groups");
         }
-        saves.add(new Saves.Job(last, bytes, checksum, false));
+        saves.add(new SaveQueue.Job(last, bytes, checksum, false));
         saveNext();
         return out.take();
     }
@@ -155,11 +155,11 @@ public final class Snapshots {
      * @param now the monotonic clock
      */
     public List<Effect> saveFailed(long index, String why, long now) {
-        Saves.Job failed = saves.ended(index);
+        SaveQueue.Job failed = saves.ended(index);
         out.warn("The snapshot at " + failed.last() + " could not be saved (" + why
                 + "); look at this node's disk. The log is kept meanwhile.");
         if (failed.pulled()) {
-            intake.storeFailed(now);
+            receiver.storeFailed(now);
         } else {
             failure = new SnapshotsView.Failure(index, "it could not be saved (" + why + "); check this node's disk");
             takeEnded(index, false);
@@ -186,7 +186,7 @@ public final class Snapshots {
      * @param now the monotonic clock
      */
     public List<Effect> fetch(Held offer, long now) {
-        intake.fetch(offer, now);
+        receiver.fetch(offer, now);
         return out.take();
     }
 
@@ -199,20 +199,20 @@ public final class Snapshots {
      */
     public List<Effect> receive(Peer from, SnapshotRpc message, long now) {
         if (message instanceof SnapshotPull pull) {
-            serving.pull(from, pull, newest, now);
+            sender.pull(from, pull, newest, now);
         } else if (message instanceof SnapshotArrived arrived) {
-            serving.arrived(from, arrived.id(), newest);
+            sender.arrived(from, arrived.id(), newest);
         } else if (message instanceof SnapshotChunk chunk) {
-            intake.chunk(from, chunk, now);
+            receiver.chunk(from, chunk, now);
         } else if (message instanceof SnapshotGone gone) {
-            if (intake.gone(from, gone.id()) && seeding != null) {
-                seeding.askNow(now);
+            if (receiver.gone(from, gone.id()) && requester != null) {
+                requester.askNow(now);
             }
         } else if (message instanceof SnapshotWanted wanted) {
             wanted(from, wanted.index(), now);
         } else if (message instanceof SnapshotHeld held) {
-            if (seeding != null && held.snapshot().id().index() >= seeding.index()) {
-                intake.fetch(held.snapshot(), now);
+            if (requester != null && held.snapshot().id().index() >= requester.index()) {
+                receiver.fetch(held.snapshot(), now);
             }
         }
         return out.take();
@@ -227,13 +227,13 @@ public final class Snapshots {
      */
     public List<Effect> loaded(SnapshotId id, @Nullable Blocks bytes, long now) {
         Held held = newest;
-        if (!serving.loaded(id, bytes, held, now) && held != null && id.equals(held.id())) {
+        if (!sender.loaded(id, bytes, held, now) && held != null && id.equals(held.id())) {
             newest = null;
             out.emit(new Effect.Lost(id));
             out.warn("The snapshot at " + held.last() + " can no longer be read here and another one is taken; look at"
                     + " this node's disk.");
             if (replacement == null) {
-                replacement = new Replacement(settings, out, id.index(), now);
+                replacement = new LostSnapshotReplacement(settings, out, id.index(), now);
             }
             replacement.wake(taking, now);
         }
@@ -249,7 +249,7 @@ public final class Snapshots {
      * @param now the monotonic clock
      */
     public List<Effect> decoded(EntryId last, Members members, Object image, long now) {
-        Saves.Job job = intake.decoded(last, members, image, now);
+        SaveQueue.Job job = receiver.decoded(last, members, image, now);
         if (job != null) {
             saves.add(job);
             saveNext();
@@ -264,7 +264,7 @@ public final class Snapshots {
      * @param now the monotonic clock
      */
     public List<Effect> undecodable(String why, long now) {
-        intake.undecodable(why, now);
+        receiver.undecodable(why, now);
         return out.take();
     }
 
@@ -274,9 +274,9 @@ public final class Snapshots {
      * @param index its index
      */
     public List<Effect> installed(long index) {
-        intake.ended(index);
-        if (seeding != null && index >= seeding.index()) {
-            seeding = null;
+        receiver.ended(index);
+        if (requester != null && index >= requester.index()) {
+            requester = null;
         }
         tellLog();
         return out.take();
@@ -288,7 +288,7 @@ public final class Snapshots {
      * @param index its index
      */
     public List<Effect> unneeded(long index) {
-        intake.ended(index);
+        receiver.ended(index);
         tellLog();
         return out.take();
     }
@@ -305,10 +305,10 @@ public final class Snapshots {
      * @param now the monotonic clock
      */
     public List<Effect> wake(long now) {
-        intake.wake(now);
-        serving.wake(newest, now);
-        if (seeding != null) {
-            seeding.wake(intake.busy(now), now);
+        receiver.wake(now);
+        sender.wake(newest, now);
+        if (requester != null) {
+            requester.wake(receiver.busy(now), now);
         }
         if (replacement != null) {
             replacement.wake(taking, now);
@@ -318,9 +318,9 @@ public final class Snapshots {
 
     /** {@return when {@link #wake} is to be called, on the monotonic clock; {@link Long#MAX_VALUE} for never} */
     public long wakeAt() {
-        long at = Deadline.earlier(intake.wakeAt(), serving.wakeAt());
+        long at = Deadline.earlier(receiver.wakeAt(), sender.wakeAt());
         at = replacement == null ? at : Deadline.earlier(at, replacement.askAt());
-        return seeding == null ? at : Deadline.earlier(at, seeding.askAt());
+        return requester == null ? at : Deadline.earlier(at, requester.askAt());
     }
 
     /**
@@ -330,7 +330,7 @@ public final class Snapshots {
      */
     public SnapshotsView view(long now) {
         return new SnapshotsView(
-                intake.view(now), serving.view(), failure == null || holds(failure.index()) ? null : failure);
+                receiver.view(now), sender.view(), failure == null || holds(failure.index()) ? null : failure);
     }
 
     /** {@return the newest snapshot that this node holds, durable; null if there is none} */
@@ -359,7 +359,7 @@ public final class Snapshots {
      * and that would be the durable one.
      */
     private void saveNext() {
-        for (Saves.Job job = saves.next(); job != null; job = saves.next()) {
+        for (SaveQueue.Job job = saves.next(); job != null; job = saves.next()) {
             long index = job.last().index();
             if (!holds(index)) {
                 out.emit(new Effect.Save(job.last(), job.bytes()));
@@ -370,7 +370,7 @@ public final class Snapshots {
     }
 
     /** This snapshot, or one that reaches further, is durable. */
-    private void durable(Saves.Job job) {
+    private void durable(SaveQueue.Job job) {
         long index = job.last().index();
         if (!holds(index)) {
             newest = new Held(
@@ -382,7 +382,7 @@ public final class Snapshots {
             replacement = null;
         }
         if (job.pulled()) {
-            intake.stored();
+            receiver.stored();
         } else {
             endTake(index);
         }

@@ -149,7 +149,7 @@ class MachineTest {
         List<Effect> effects = feed(proposed(1, 1, 1, new Till.Refuse("x".repeat(1_000_000))));
 
         assertThat(outcomes(effects).get(0).reply())
-                .isEqualTo(new Reply.Declined("x".repeat(ReplyRule.REASON_CHARS_MAX) + "..."));
+                .isEqualTo(new Reply.Declined("x".repeat(ReplyLimits.REASON_CHARS_MAX) + "..."));
     }
 
     @Test
@@ -332,7 +332,7 @@ class MachineTest {
                 .hasSizeBetween(4, 8)
                 .allSatisfy(answer -> assertThat(((ClientRpc.Outcomes) answer.message())
                                 .outcomes().stream()
-                                        .mapToInt(outcome -> ReplyRule.size(outcome.reply()))
+                                        .mapToInt(outcome -> ReplyLimits.size(outcome.reply()))
                                         .sum())
                         .isLessThanOrEqualTo(131_072));
     }

@@ -74,7 +74,7 @@ class SessionsPropertyTest {
         private long bytes() {
             return open.stream()
                     .flatMap(each -> each.outcomes.values().stream())
-                    .mapToLong(outcome -> 96 + ReplyRule.size(outcome.reply()))
+                    .mapToLong(outcome -> 96 + ReplyLimits.size(outcome.reply()))
                     .sum();
         }
 

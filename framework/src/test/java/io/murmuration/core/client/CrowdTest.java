@@ -68,11 +68,11 @@ class CrowdTest {
 
     @Test
     void manyCommandsDoNotWait() {
-        for (int i = 0; i <= InFlight.GATHERED_MAX; i++) {
+        for (int i = 0; i <= SendWindow.GATHERED_MAX; i++) {
             driver.ask(LONG);
         }
 
-        assertThat(driver.sent(Propose.class).proposals()).hasSize(InFlight.GATHERED_MAX);
+        assertThat(driver.sent(Propose.class).proposals()).hasSize(SendWindow.GATHERED_MAX);
     }
 
     @Test

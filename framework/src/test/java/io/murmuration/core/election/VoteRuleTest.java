@@ -57,6 +57,6 @@ final class VoteRuleTest {
         "true, 0, true, false"
     })
     void sticksToALeaderHeardWithinTheTimeout(boolean leads, long silence, boolean transfer, boolean refuses) {
-        assertThat(StickyRule.refuses(leads, silence, 500, transfer)).isEqualTo(refuses);
+        assertThat(LeaderStickiness.refuses(leads, silence, 500, transfer)).isEqualTo(refuses);
     }
 }

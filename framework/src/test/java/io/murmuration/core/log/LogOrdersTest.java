@@ -47,14 +47,15 @@ class LogOrdersTest {
     void whoIsForgottenNeedsANewTicket() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.perform(rig.log.control(Logs.GATEWAY, copy(7, null), rig.moment()));
-        for (int id = 100; id < 100 + OrderDesk.ORDERS_MAX; id++) {
+        for (int id = 100; id < 100 + AdminRequestDeduplicator.ORDERS_MAX; id++) {
             rig.perform(rig.log.control(Logs.GATEWAY, copy(id, null), rig.moment()));
         }
 
         rig.effects.clear();
         rig.perform(rig.log.control(Logs.GATEWAY, copy(7, new Ticket(5, 1)), rig.moment()));
 
-        assertThat(rig.rulings()).containsExactly(new Ruling.StillWanted(new Ticket(5, OrderDesk.ORDERS_MAX + 2L)));
+        assertThat(rig.rulings())
+                .containsExactly(new Ruling.StillWanted(new Ticket(5, AdminRequestDeduplicator.ORDERS_MAX + 2L)));
         assertThat(rig.history()).isEmpty();
     }
 

@@ -236,7 +236,7 @@ class SnapshotsTest {
         core.fetch(offer, now);
         core.receive(N2, chunk(offer, 0, 4, TEN), now);
 
-        core.wake(now + Intake.ABANDONED_TIMEOUTS * T);
+        core.wake(now + SnapshotReceiver.ABANDONED_TIMEOUTS * T);
 
         assertThat(core.wakeAt()).isEqualTo(Long.MAX_VALUE);
         assertThat(core.fetch(offer, now + 121 * T)).containsExactly(pull(offer, 0));

@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim;
 
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.machine.Command;
+import io.murmuration.testkit.sim.node.SimCall;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

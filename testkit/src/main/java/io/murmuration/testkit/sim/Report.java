@@ -1,5 +1,8 @@
 package io.murmuration.testkit.sim;
 
+import io.murmuration.testkit.sim.node.SimCall;
+import io.murmuration.testkit.sim.random.RunningGroup;
+import io.murmuration.testkit.sim.random.Simulation;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
@@ -59,10 +62,10 @@ public record Report(
         long dozes = 0;
         long silences = 0;
         for (RunningGroup group : world.groups()) {
-            group.callers().history().forEach(call -> ends.merge(call.status, 1L, Long::sum));
-            leaders += group.watch().leaders();
-            dozes += group.watch().sleepers().dozes();
-            silences += group.watch().sleepers().silences();
+            group.clients().history().forEach(call -> ends.merge(call.status, 1L, Long::sum));
+            leaders += group.checker().leaders();
+            dozes += group.checker().quiescence().dozes();
+            silences += group.checker().quiescence().silences();
         }
         return new Report(
                 seed,

@@ -1,5 +1,7 @@
 package io.murmuration.testkit.sim;
 
+import io.murmuration.testkit.sim.node.Trace;
+import io.murmuration.testkit.sim.scenario.Registers;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -140,8 +142,8 @@ final class Simulate implements Callable<Integer> {
     }
 
     private int many(SimulatedCluster<?> cluster, long from, long to) throws InterruptedException {
-        Seeds run = new Seeds(cluster, Registers::next, threads);
-        Seeds.Sum sum = run.run(from, to);
+        SeedRunner run = new SeedRunner(cluster, Registers::next, threads);
+        SeedRunner.Sum sum = run.run(from, to);
         for (Violation violation : run.violations()) {
             say(String.valueOf(violation.getMessage()));
         }

@@ -3,6 +3,13 @@ package io.murmuration.testkit.sim;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.ProductionCodec;
+import io.murmuration.testkit.sim.node.SimGroup;
+import io.murmuration.testkit.sim.node.StateInvariant;
+import io.murmuration.testkit.sim.node.Trace;
+import io.murmuration.testkit.sim.random.GroupProfile;
+import io.murmuration.testkit.sim.random.RunningGroup;
+import io.murmuration.testkit.sim.random.Simulation;
+import io.murmuration.testkit.sim.random.ViolationReports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -49,7 +56,7 @@ public final class SimulatedCluster<S> {
 
     private Duration electionTimeout = Duration.ofMillis(500);
     private Duration syncDelay = Duration.ZERO;
-    private List<Law> laws = List.of();
+    private List<StateInvariant> laws = List.of();
     private @Nullable Consumer<String> trace;
     private @Nullable Consumer<Call> calls;
     /** Makes the codec that checks values; null for none. */
@@ -93,7 +100,7 @@ public final class SimulatedCluster<S> {
     /**
      * Checks values with another codec than the {@link ProductionCodec}.
      *
-     * @param through what {@link io.murmuration.actor.UserCodec#forGroup} makes, for example
+     * @param through what {@link io.murmuration.Murmuration#codec} makes, for example
      * @return the same cluster with that codec
      */
     public SimulatedCluster<S> encoding(Codec through) {
@@ -155,8 +162,8 @@ public final class SimulatedCluster<S> {
      */
     public SimulatedCluster<S> groups(int count) {
         require(
-                count >= 1 && count <= GroupMix.GROUPS_MAX,
-                "A simulated world has 1 to " + GroupMix.GROUPS_MAX + " groups, not " + count + ".");
+                count >= 1 && count <= GroupProfile.GROUPS_MAX,
+                "A simulated world has 1 to " + GroupProfile.GROUPS_MAX + " groups, not " + count + ".");
         return changed(copy -> copy.groups = count);
     }
 
@@ -215,8 +222,8 @@ public final class SimulatedCluster<S> {
      * @return the same cluster with one more law
      */
     public SimulatedCluster<S> always(String what, Predicate<? super S> holds) {
-        List<Law> more = new ArrayList<>(laws);
-        more.add(new Law(what, untyped(holds)));
+        List<StateInvariant> more = new ArrayList<>(laws);
+        more.add(new StateInvariant(what, untyped(holds)));
         return changed(copy -> copy.laws = List.copyOf(more));
     }
 
@@ -272,7 +279,7 @@ public final class SimulatedCluster<S> {
         try {
             part.run();
         } catch (Violation violation) {
-            Violation told = violation.told(seed, toString(), world, lines);
+            Violation told = ViolationReports.report(violation, seed, toString(), world, lines);
             try {
                 onViolation.run();
             } catch (RuntimeException thrown) {
@@ -302,7 +309,7 @@ public final class SimulatedCluster<S> {
         if (listener != null) {
             for (RunningGroup group : world.groups()) {
                 String name = group.group().name();
-                group.callers().history().forEach(call -> listener.accept(Call.of(name, call)));
+                group.clients().history().forEach(call -> listener.accept(Call.of(name, call)));
             }
         }
     }

@@ -9,50 +9,29 @@ package io.murmuration.testkit.sim;
 public final class Violation extends AssertionError {
     private static final long serialVersionUID = 1L;
 
-    private static final String NEW_LINE = System.lineSeparator();
-
     private final String invariant;
 
-    Violation(String invariant, String what) {
+    /**
+     * Creates a violation.
+     *
+     * @param invariant the name of the invariant
+     * @param what what was observed instead
+     */
+    public Violation(String invariant, String what) {
         super(what);
         this.invariant = invariant;
     }
 
-    Violation(String invariant, String what, Throwable cause) {
+    /**
+     * Creates a violation that an exception revealed.
+     *
+     * @param invariant the name of the invariant
+     * @param what what was observed instead
+     * @param cause the exception
+     */
+    public Violation(String invariant, String what, Throwable cause) {
         super(what, cause);
         this.invariant = invariant;
-    }
-
-    /** The same, naming the group. */
-    Violation in(String group) {
-        return new Violation(invariant, "Group " + group + ": " + getMessage(), this);
-    }
-
-    /** The same with all that is needed to look into it. */
-    Violation told(long seed, String run, Simulation world, Trace trace) {
-        Invariant meant = Invariant.named(invariant);
-        StringBuilder report = new StringBuilder(4_096);
-        report.append("Seed ")
-                .append(seed)
-                .append(", step ")
-                .append(world.steps())
-                .append(", ");
-        report.append(Words.seconds(world.now()))
-                .append(" s: ")
-                .append(invariant)
-                .append(NEW_LINE);
-        if (meant != null) {
-            report.append("  must hold: ").append(meant.sentence()).append(NEW_LINE);
-        }
-        report.append("  but:       ").append(getMessage()).append(NEW_LINE);
-        report.append("  run:       ").append(run).append(NEW_LINE);
-        report.append("  faults:    ").append(world.mix().faults).append(NEW_LINE);
-        report.append("The last events:")
-                .append(NEW_LINE)
-                .append(Trace.heading())
-                .append(NEW_LINE);
-        trace.last().forEach(line -> report.append(line).append(NEW_LINE));
-        return new Violation(invariant, report.toString(), this);
     }
 
     /**

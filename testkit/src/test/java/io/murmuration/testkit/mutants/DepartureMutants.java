@@ -4,8 +4,8 @@ import java.util.List;
 
 /** What would make of the hint that a process is gone more than a hint, or nothing. */
 final class DepartureMutants {
-    private static final String ROLES = "core/election/Roles.java";
-    private static final String FOLLOWING = "core/election/Following.java";
+    private static final String ROLES = "core/election/RoleTransitions.java";
+    private static final String FOLLOWING = "core/election/LeaderTracker.java";
     private static final String LIVENESS = "core/election/Liveness.java";
     private static final String HINT = "a process is gone";
     private static final String TESTS = "io.murmuration.core.election.";
@@ -17,24 +17,24 @@ final class DepartureMutants {
                 Mutant.of("a hint is obeyed with leases", HINT + ", thesis 6.4.1", "a lease outlives its leader")
                         .patch(
                                 ROLES,
-                                "if (leadership != null || desk.settings.leases()) {",
+                                "if (leadership != null || state.settings.leases()) {",
                                 "if (leadership != null) {")
                         .caughtByUnitTest(TESTS + "DepartureTest#withLeasesItIsOfNoEffect"),
                 Mutant.of("a hint lifts no stickiness", HINT, "who asks at once is refused until T has passed")
-                        .patch(FOLLOWING, "everHeard && !departure.known()", "everHeard")
+                        .patch(FOLLOWING, "everHeard && !leaderDown.known()", "everHeard")
                         .caughtByUnitTest(TESTS + "DepartureTest#leaderThatWasHeardMakesNobodyRefuseAnyMore"),
                 Mutant.of(
                                 "a hint outlives a heartbeat",
                                 HINT,
                                 "a leader that lives is deposed by hints that were false")
-                        .patch(FOLLOWING, "departure.forget(); leads(node);", "leads(node);")
+                        .patch(FOLLOWING, "leaderDown.forget(); leads(node);", "leads(node);")
                         .caughtByUnitTest(TESTS + "DepartureTest#leaderThatIsHeardAgainIsFollowedAgain"),
                 Mutant.of("any end of a process is a hint", HINT, "the end of a follower makes another one stand")
                         .patch(FOLLOWING, "if (!node.equals(heardFrom)) {", "if (heardFrom == null) {")
                         .caughtByUnitTest(TESTS + "DepartureTest#endOfAnotherFollowersProcessIsOfNoEffect"),
                 Mutant.of("all stand at once", HINT, "those who are left share the votes between them")
                         .patch(
-                                "core/election/Departure.java",
+                                "core/election/LeaderDownHint.java",
                                 "turnAt = now + rank * (timeout / TURNS);",
                                 "turnAt = now;")
                         .caughtByUnitTest(TESTS + "DepartureTest#othersStandOneTurnAfterTheOther"),

@@ -5,7 +5,7 @@ import java.util.List;
 /** What would let a group sleep on while it should be awake, or believe more than was said. */
 final class DozeMutants {
     private static final String VIGIL = "core/election/Vigil.java";
-    private static final String FOLLOWING = "core/election/Following.java";
+    private static final String FOLLOWING = "core/election/LeaderTracker.java";
     private static final String LEADERSHIP = "core/election/Leadership.java";
     private static final String DOZING = "many groups";
     private static final int GROUPS = 3;
@@ -16,11 +16,11 @@ final class DozeMutants {
         return List.of(
                 Mutant.of("follower takes the leader for heard for ever", DOZING, "nobody stands when a leader is lost")
                         .patch(FOLLOWING, "if (last == null || !last", "if (node != null || last == null || !last")
-                        .patch(FOLLOWING, "PATIENCE = Pulses.STALL_TIMEOUTS;", "PATIENCE = 1_000_000;")
+                        .patch(FOLLOWING, "PATIENCE = StallDetector.STALL_TIMEOUTS;", "PATIENCE = 1_000_000;")
                         .amongGroups(GROUPS)
                         .caughtBy("LIVENESS", "WAKES"),
                 Mutant.of("patience has no end", DOZING, "a leader that resigned unheard is waited for")
-                        .patch(FOLLOWING, "PATIENCE = Pulses.STALL_TIMEOUTS;", "PATIENCE = 1_000_000;")
+                        .patch(FOLLOWING, "PATIENCE = StallDetector.STALL_TIMEOUTS;", "PATIENCE = 1_000_000;")
                         .caughtByUnitTest("io.murmuration.core.election.DozeTest"
                                 + "#aFollowerThatDozesNeitherStandsNorVotesUntilItsPatienceEnds"),
                 Mutant.of("dozing follower is not told of silence", DOZING, "a dead leader is found late")

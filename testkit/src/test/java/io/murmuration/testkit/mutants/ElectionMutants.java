@@ -4,9 +4,9 @@ import java.util.List;
 
 /** Bugs of Election: ballots, votes, terms, and the reads that it confirms. */
 final class ElectionMutants {
-    private static final String ROLES = "core/election/Roles.java";
-    private static final String VOTER = "core/election/Voter.java";
-    private static final String DESK = "core/election/Desk.java";
+    private static final String ROLES = "core/election/RoleTransitions.java";
+    private static final String VOTER = "core/election/VoteHandler.java";
+    private static final String DESK = "core/election/ElectionState.java";
     private static final String CAMPAIGN = "core/election/Campaign.java";
     private static final String LEADERSHIP = "core/election/Leadership.java";
     private static final String TESTS = "io.murmuration.core.election.";
@@ -24,16 +24,16 @@ final class ElectionMutants {
                 Mutant.of("term and vote in two writes", "figure 2", "a candidate forgets that it has its own vote")
                         .patch(
                                 ROLES,
-                                "desk.cast(desk.ballots.current().advancedTo(desk.term() +"
-                                        + " 1).castFor(desk.self), now);",
-                                "desk.cast(desk.ballots.current().advancedTo(desk.term() + 1), now);"
-                                        + " desk.cast(desk.ballots.current().castFor(desk.self), now);")
+                                "state.cast(state.ballots.current().advancedTo(state.term() +"
+                                        + " 1).castFor(state.self), now);",
+                                "state.cast(state.ballots.current().advancedTo(state.term() + 1), now);"
+                                        + " state.cast(state.ballots.current().castFor(state.self), now);")
                         .caughtBy("BALLOT_FIRST", "NEVER_FORGETS"),
                 Mutant.of("fence before the ballot is durable", "F1", "a term is acted on that a crash can take back")
                         .patch(DESK, "if (ballots.termIsDurable()) {", "if (true) {")
                         .caughtBy("BALLOT_FIRST"),
                 Mutant.of("recovered ballot ignored", "figure 2", "a restarted node begins anew at term 0")
-                        .patch(DESK, "new Ballots(recovered);", "new Ballots(Ballot.NONE);")
+                        .patch(DESK, "new TermAndVote(recovered);", "new TermAndVote(Ballot.NONE);")
                         .caughtBy("TERM_NEVER_FALLS", "ONE_VOTE", "ELECTION_SAFETY"),
                 Mutant.of("forgotten vote", "§5.2", "a second candidate gets the vote of the same term")
                         .patch(
@@ -60,8 +60,8 @@ final class ElectionMutants {
                 Mutant.of("no fence for a vote", "F3", "a vote is decided on a position that Log has left")
                         .patch(
                                 ROLES,
-                                "desk.fence(new Purpose.VoteOf(from, request), now);",
-                                "decide(new Purpose.VoteOf(from, request), 0, desk.pulses.last(), now);")
+                                "state.fence(new FencePurpose.VoteOf(from, request), now);",
+                                "decide(new FencePurpose.VoteOf(from, request), 0, state.stalls.last(), now);")
                         .caughtBy("FENCE"),
                 Mutant.of("up-to-date by index before term", "§5.4.1", "a longer log of older terms wins")
                         .patch(
@@ -92,18 +92,18 @@ final class ElectionMutants {
                                 "vote of a stale term counted",
                                 "§5.2",
                                 "a late reply to an earlier candidacy counts in this one")
-                        .patch(ROLES, "reply.granted() && reply.term() == desk.term(), now", "reply.granted(), now")
+                        .patch(ROLES, "reply.granted() && reply.term() == state.term(), now", "reply.granted(), now")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.CandidacyTest#countsNoReplyOfAnEarlierTermOrCandidacy"),
                 Mutant.of("pre-vote counted as a vote", "thesis 9.6", "who would vote is taken for who has voted")
                         .patch(
                                 ROLES,
                                 "agreed(from, Role.PRE_CANDIDATE, reply.granted() && reply.proposed() =="
-                                        + " desk.term() + 1, now);",
+                                        + " state.term() + 1, now);",
                                 "agreed(from, Role.PRE_CANDIDATE, reply.granted() && reply.proposed() =="
-                                        + " desk.term() + 1, now);"
+                                        + " state.term() + 1, now);"
                                         + " agreed(from, Role.CANDIDATE, reply.granted() && reply.proposed() =="
-                                        + " desk.term(), now);")
+                                        + " state.term(), now);")
                         .caughtBy("WON_BY_MAJORITY"),
                 Mutant.of("majority of votes off by one", "§5.2", "half of an odd group, rounded down, elects")
                         .patch(
@@ -167,8 +167,8 @@ final class ElectionMutants {
                 Mutant.of("lower term dropped in silence", "stale terms", "a pre-vote of a lower term gets no answer")
                         .patch(
                                 VOTER,
-                                "if (request.term() <= desk.term() || refuses(now, false)) { refuse(from, request);",
-                                "if (request.term() <= desk.term() || refuses(now, false)) {")
+                                "if (request.term() <= state.term() || refuses(now, false)) { refuse(from, request);",
+                                "if (request.term() <= state.term() || refuses(now, false)) {")
                         .caughtByUnitTest(
                                 TESTS + "VotingTest#leaderHeardWithinTMakesVotesAndPreVotesRefusedWithoutAdoption"),
                 Mutant.of(
@@ -186,19 +186,21 @@ final class ElectionMutants {
                 Mutant.of("no pre-vote", "thesis 9.6", "a node that was cut off raises the term of a healthy group")
                         .patch(
                                 ROLES,
-                                "campaign = Campaign.forPreVotes(desk.fence(new Purpose.Stand(), now), campaign);",
+                                "campaign = Campaign.forPreVotes("
+                                        + "state.fence(new FencePurpose.Stand(), now), campaign);",
                                 "run(false, \"no pre-vote\", now);")
                         .caughtByUnitTest(TESTS + "CandidacyTest#asksForPreVotesBehindAFenceAndWithoutATermOfItsOwn"),
                 Mutant.of("pre-vote raises the term", "thesis 9.6", "asking whether one would win changes the asked")
                         .patch(
                                 ROLES,
-                                "voter.asked(from, request, now); } else if (message instanceof"
+                                "voteHandler.asked(from, request, now); } else if (message instanceof"
                                         + " ElectionRpc.RequestVote",
-                                "adoptIfHigher(request.term(), now, from.node()); voter.asked(from, request, now);"
+                                "adoptIfHigher(request.term(), now, from.node());"
+                                        + " voteHandler.asked(from, request, now);"
                                         + " } else if (message instanceof ElectionRpc.RequestVote")
                         .caughtByUnitTest(TESTS + "CandidacyTest#proposedTermOfAPreVoteIsNotAdopted"),
                 Mutant.of("no stickiness", "§6", "a vote is given although there is a leader")
-                        .patch("core/election/StickyRule.java", "(leads || silence < timeout)", "leads")
+                        .patch("core/election/LeaderStickiness.java", "(leads || silence < timeout)", "leads")
                         .caughtByUnitTest(
                                 TESTS + "VotingTest#leaderHeardWithinTMakesVotesAndPreVotesRefusedWithoutAdoption"),
                 Mutant.of("no check-quorum", "thesis 6.2", "a leader that hears nobody leads on")
@@ -211,7 +213,7 @@ final class ElectionMutants {
                                 "no grace after a restart",
                                 "restart grace",
                                 "a restarted voter forgets what it promised to a lease")
-                        .patch(VOTER, "return inGrace(now) || StickyRule", "return StickyRule")
+                        .patch(VOTER, "return inGrace(now) || LeaderStickiness", "return LeaderStickiness")
                         .caughtByUnitTest(TESTS + "VotingTest#restartedVoterGrantsNothingAndAdoptsNothingForT"));
     }
 
@@ -233,7 +235,7 @@ final class ElectionMutants {
                                 "heartbeat reply of an old term counts",
                                 "thesis 6.4",
                                 "what was said to an earlier leadership confirms this one")
-                        .patch(ROLES, "leadership != null && reply.term() == desk.term()", "leadership != null")
+                        .patch(ROLES, "leadership != null && reply.term() == state.term()", "leadership != null")
                         .caughtByUnitTest(TESTS + "ReadsTest#replyOfAnEarlierTermConfirmsNoRead"));
     }
 }

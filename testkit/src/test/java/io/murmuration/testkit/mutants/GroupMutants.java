@@ -5,8 +5,8 @@ import java.util.List;
 /** What would let the groups of one node hurt each other. */
 final class GroupMutants {
     private static final String HEARTBEATS = "core/election/Heartbeats.java";
-    private static final String REPLICA = "testkit/sim/SimReplica.java";
-    private static final String HOST = "testkit/sim/SimHost.java";
+    private static final String REPLICA = "testkit/sim/node/SimReplica.java";
+    private static final String HOST = "testkit/sim/node/SimHost.java";
     private static final int GROUPS = 3;
 
     private GroupMutants() {}
@@ -51,7 +51,7 @@ final class GroupMutants {
                         .caughtBy("OWN_GROUP"),
                 Mutant.of("a stop forgets the neighbours", "many groups", "all groups of a node stop with one of them")
                         .patch(
-                                "testkit/sim/SimNode.java",
+                                "testkit/sim/node/SimNode.java",
                                 "host.stopAlone(this, () -> { forget();",
                                 "host.stopAlone(this, () -> { host.nodes().forEach(SimNode::forget);")
                         .amongGroups(GROUPS)

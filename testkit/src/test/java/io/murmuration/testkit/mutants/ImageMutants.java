@@ -4,9 +4,9 @@ import java.util.List;
 
 /** Bugs of what a Machine is at an index: its image, the end of sessions, and the comparison with others. */
 final class ImageMutants {
-    private static final String FOLDED = "core/apply/Folded.java";
+    private static final String FOLDED = "core/apply/AppliedState.java";
     private static final String SESSIONS = "core/apply/Sessions.java";
-    private static final String AGREEMENT = "core/apply/Agreement.java";
+    private static final String AGREEMENT = "core/apply/DivergenceDetector.java";
     private static final String MACHINE = "core/apply/Machine.java";
 
     private static final String TESTS = "io.murmuration.core.apply.";
@@ -71,7 +71,7 @@ final class ImageMutants {
                         .patch(MACHINE, "hasState = true; backlog.clear(); received", "hasState = true; received")
                         .caughtByUnitTest(TESTS + "ImageTest#isReplacedByASnapshotThatIsAhead"),
                 Mutant.of("two snapshots at a time", "snapshots", "one overtakes the other")
-                        .patch("core/apply/Taking.java", "if (running != NONE) {", "if (running > applied) {")
+                        .patch("core/apply/SnapshotTrigger.java", "if (running != NONE) {", "if (running > applied) {")
                         .caughtByUnitTest(TESTS + "ImageTest#isTakenBySizeAndNeverTwoAtATime"));
     }
 

@@ -8,7 +8,7 @@ final class LeadershipMutants {
     private static final String LEADERSHIP = "core/election/Leadership.java";
 
     private static final String LEASES = "io.murmuration.core.election.LeaseTest#";
-    private static final String SUCCESSIONS = "io.murmuration.core.election.SuccessionTest#";
+    private static final String SUCCESSIONS = "io.murmuration.core.election.TransferCoordinatorTest#";
     private static final String HAND_OVERS = "io.murmuration.core.log.LogHandOverTest#";
 
     private LeadershipMutants() {}
@@ -33,7 +33,7 @@ final class LeadershipMutants {
                         .patch(LEADERSHIP, "lease.membersChanged();", "")
                         .caughtByUnitTest(LEASES + "leaseIsVoidWhenMembersChangeUntilARoundThatStartedAfterwards"),
                 Mutant.of("lease kept behind a hand-over", "leases", "the successor leads while the lease still holds")
-                        .patch("core/election/Succession.java", "lease.forgo();", "")
+                        .patch("core/election/TransferCoordinator.java", "lease.forgo();", "")
                         .caughtByUnitTest(LEASES + "thereIsNoneForTheRestOfATermInWhichSomebodyWasToldToCampaign"));
     }
 
@@ -41,8 +41,8 @@ final class LeadershipMutants {
         return List.of(
                 Mutant.of("late order to campaign obeyed", "thesis 3.10", "an order of an older term ends a leadership")
                         .patch(
-                                "core/election/Roles.java",
-                                "if (order.term() < desk.term()) {",
+                                "core/election/RoleTransitions.java",
+                                "if (order.term() < state.term()) {",
                                 "if (order.term() < 0) {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.CandidacyTest#campaignNowOfAnotherTermIsNotObeyed"),
@@ -51,38 +51,41 @@ final class LeadershipMutants {
                                 "thesis 3.10",
                                 "a leader that leads on loses an election")
                         .patch(
-                                "core/election/Following.java",
-                                "mark != null && now - mark.getValue() < desk.timeout;",
+                                "core/election/LeaderTracker.java",
+                                "mark != null && now - mark.getValue() < state.timeout;",
                                 "mark != null;")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.CandidacyTest#campaignNowThatComesLateIsNotObeyed"),
                 Mutant.of("who is being stopped is well", "stalls", "leadership goes to who is about to end")
                         .patch(
-                                "core/election/Following.java",
-                                "!desk.retiring && desk.pulses.healthy(now),",
-                                "desk.pulses.healthy(now),")
-                        .caughtByUnitTest("io.murmuration.core.election.SuccessionTest"
+                                "core/election/LeaderTracker.java",
+                                "!state.retiring && state.stalls.healthy(now),",
+                                "state.stalls.healthy(now),")
+                        .caughtByUnitTest("io.murmuration.core.election.TransferCoordinatorTest"
                                 + "#whoIsBeingStoppedSaysThatNobodyShouldChooseIt"),
                 Mutant.of("handed over without levelling", "thesis 3.10", "who lacks entries is told to campaign")
                         .patch(
-                                "core/log/HandOver.java",
+                                "core/log/LeadershipTransfer.java",
                                 "if (phase == Phase.LEVELLING && to != null && level(to)) {",
                                 "if (phase == Phase.LEVELLING && to != null) {")
                         .caughtByUnitTest(HAND_OVERS + "holdsProposalsBackUntilTheTargetIsLevelAndBeyond"),
                 Mutant.of("proposals taken during a hand-over", "thesis 3.10", "the target never becomes level")
                         .patch(
                                 "core/log/Leader.java",
-                                "while (!handOver.holdsBack() && !proposals",
+                                "while (!transfer.holdsBack() && !proposals",
                                 "while (!proposals")
                         .caughtByUnitTest(HAND_OVERS + "holdsProposalsBackUntilTheTargetIsLevelAndBeyond"),
                 Mutant.of("successor that cannot win", "stalls", "a leader is thrown out for nobody")
                         .patch(
                                 "core/election/SuccessorRule.java",
-                                "standing.fit() && wins(members, standing.last(), heard)",
-                                "standing.fit()")
+                                "status.fit() && wins(members, status.last(), heard)",
+                                "status.fit()")
                         .caughtByUnitTest(SUCCESSIONS + "leaderStaysIfNobodyCouldWinWithoutIt"),
                 Mutant.of("rest ignored", "stalls", "leadership goes to and fro")
-                        .patch("core/election/Rest.java", "return ever && now - until < 0;", "return false;")
+                        .patch(
+                                "core/election/TransferCooldown.java",
+                                "return ever && now - until < 0;",
+                                "return false;")
                         .caughtByUnitTest(SUCCESSIONS + "handsOverAtMostOnceInTenTWhateverTheCause"));
     }
 }

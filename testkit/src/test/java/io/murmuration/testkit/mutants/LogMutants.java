@@ -9,7 +9,7 @@ final class LogMutants {
     private static final String LEADER = "core/log/Leader.java";
     private static final String COMMIT = "core/log/CommitRule.java";
     private static final String APPEND = "core/log/AppendRule.java";
-    private static final String DURABILITY = "core/log/Durability.java";
+    private static final String DURABILITY = "core/log/DurabilityTracker.java";
     private static final String PROPOSALS = "core/log/Proposals.java";
 
     private static final String TESTS = "io.murmuration.core.log.";
@@ -21,10 +21,11 @@ final class LogMutants {
                 Mutant.of("no fence", "F2", "Log acknowledges whatever term it hears, before Election knows of it")
                         .patch(
                                 LOG,
-                                "state.emit(new Effect.TermSeen(message.term())); early.hold(from, message);",
+                                "state.emit(new Effect.TermSeen(message.term())); deferred.hold(from, message);",
                                 "state.emit(new Effect.TermSeen(message.term())); endLeading(); fence = message.term();"
                                         + " follower = new Follower(state, fence);"
-                                        + " if (message instanceof AppendEntries early) { request(from, early, now); }")
+                                        + " if (message instanceof AppendEntries deferred) { request(from, deferred,"
+                                        + " now); }")
                         .caughtBy("BALLOT_FIRST"),
                 Mutant.of(
                                 "append of a lower term taken",
@@ -132,8 +133,11 @@ final class LogMutants {
                                 "hint below the commit index",
                                 "log matching",
                                 "the search goes back behind what is committed")
-                        .patch("core/log/HintRule.java", "first.index() >= commit ? first : tail.id(commit)", "first")
-                        .caughtByUnitTest("io.murmuration.core.log.HintRuleTest#neverHintsBelowTheCommitIndex"));
+                        .patch(
+                                "core/log/ConflictHint.java",
+                                "first.index() >= commit ? first : tail.id(commit)",
+                                "first")
+                        .caughtByUnitTest("io.murmuration.core.log.ConflictHintTest#neverHintsBelowTheCommitIndex"));
     }
 
     static List<Mutant> commitment() {
@@ -181,7 +185,7 @@ final class LogMutants {
                         .caughtByUnitTest(TESTS + "LogReplicationTest#matchNeverGoesBackOnALateReply"),
                 Mutant.of("feeds what is not committed", "§5.3", "the Machine is fed up to the end of the log")
                         .patch(
-                                "core/log/Feed.java",
+                                "core/log/ApplyWindow.java",
                                 "List<Entry> next(LogTail tail, long commit) {",
                                 "List<Entry> next(LogTail tail, long known) { long commit = Math.max(known,"
                                         + " tail.lastIndex());")

@@ -5,9 +5,9 @@ import java.util.List;
 /** Bugs of members: how a leader changes them, who counts meanwhile, and how a node joins. */
 final class MembersMutants {
     private static final String QUORUM = "core/model/Quorum.java";
-    private static final String CHANGE = "core/log/Change.java";
+    private static final String CHANGE = "core/log/MembershipCoordinator.java";
     private static final String STATE = "core/log/LogState.java";
-    private static final String PREFIX = "core/log/Prefix.java";
+    private static final String PREFIX = "core/log/CompactedPrefix.java";
     private static final String FOUNDING = "core/founding/Founding.java";
 
     private static final String CHANGES = "io.murmuration.core.log.LogChangeTest#";
@@ -119,7 +119,7 @@ final class MembersMutants {
         return List.of(
                 Mutant.of("late copy obeyed", "members", "what was settled and undone since is done again")
                         .patch(
-                                "core/log/OrderDesk.java",
+                                "core/log/AdminRequestDeduplicator.java",
                                 "if (seen == null || !seen.ticket().equals(message.ticket())) {",
                                 "if (seen == null) { remember(order, new Known(new Ticket(term, ++tickets), null));"
                                         + " return true; } if (false) {")
@@ -132,7 +132,7 @@ final class MembersMutants {
                                 "return null;")
                         .caughtByUnitTest(ORDERS + "whatAnEarlierLeaderHasSettledIsNotDoneAgain"),
                 Mutant.of("settled without an entry", "thesis 6.4", "a leader that is cut off settles by old members")
-                        .patch(CHANGE, "if (askers.allIn(members)) { end(", "if (true) { end(")
+                        .patch(CHANGE, "if (waiters.allIn(members)) { end(", "if (true) { end(")
                         .caughtByUnitTest(ORDERS + "aLeaderThatCommitsNothingSettlesNothing"));
     }
 

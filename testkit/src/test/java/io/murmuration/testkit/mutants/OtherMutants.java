@@ -5,7 +5,7 @@ import java.util.List;
 /** Bugs of Store, Machine and Gateway, and of founding. */
 final class OtherMutants {
     private static final String SESSIONS = "core/apply/Sessions.java";
-    private static final String COMMANDS = "core/client/Commands.java";
+    private static final String COMMANDS = "core/client/CommandTracker.java";
     private static final String TIME = "core/apply/LogTime.java";
 
     private OtherMutants() {}
@@ -13,17 +13,17 @@ final class OtherMutants {
     static List<Mutant> store() {
         return List.of(
                 Mutant.of("recovered without a sync", "recovery", "what the last process wrote is taken for durable")
-                        .patch("testkit/sim/SimDisk.java", "synced = count(); prefix", "prefix")
+                        .patch("testkit/sim/node/SimDisk.java", "synced = count(); prefix", "prefix")
                         .caughtBy("NEVER_FORGETS", "BALLOT_FIRST"),
                 Mutant.of("written said before the sync", "durability", "the Store acknowledges what a crash can lose")
                         .patch(
-                                "testkit/sim/StoreShell.java",
-                                "disk.write(write, node.lifeOf(Actor.STORE));",
-                                "tell(write); disk.write(write, node.lifeOf(Actor.STORE));")
+                                "testkit/sim/node/StoreShell.java",
+                                "disk.write(write, node.lifeOf(ActorKind.STORE));",
+                                "tell(write); disk.write(write, node.lifeOf(ActorKind.STORE));")
                         .patch(
-                                "testkit/sim/StoreShell.java",
+                                "testkit/sim/node/StoreShell.java",
                                 "/** What was written before the sync that was under way is durable. */",
-                                "private void tell(Message.Write write) { node.post(Actor.STORE, write.owner(),"
+                                "private void tell(Message.Write write) { node.post(ActorKind.STORE, write.owner(),"
                                         + " new Message.Written(write.sequence())); }")
                         .caughtBy("BALLOT_FIRST", "ACKNOWLEDGED_IS_DURABLE"),
                 Mutant.of("truncation lost in replay", "journal replay", "replay appends where the journal replaces")
@@ -54,7 +54,7 @@ final class OtherMutants {
         return List.of(
                 Mutant.of("time is the node's own", "log time", "who answers is a millisecond ahead")
                         .patch(
-                                "core/apply/Folded.java",
+                                "core/apply/AppliedState.java",
                                 "LogTime now = time.at(entry.timeMillis());",
                                 "LogTime now = time.at(entry.timeMillis() + (answers == null ? 0 : 1));")
                         .caughtBy("LOG_TIME"),
@@ -94,8 +94,8 @@ final class OtherMutants {
                         .caughtBy("CORE: time leaps"),
                 Mutant.of("read without waiting for apply", "thesis 6.4", "a read overtakes what it must see")
                         .patch(
-                                "core/apply/Reads.java",
-                                "if (hasState && index <= folded.applied().index()) {",
+                                "core/apply/PendingReads.java",
+                                "if (hasState && index <= appliedState.applied().index()) {",
                                 "if (hasState) {")
                         .caughtBy("REAL_TIME"));
     }
@@ -113,7 +113,7 @@ final class OtherMutants {
                                 "honest outcomes",
                                 "a copy that was refused speaks for those that were not")
                         .patch(
-                                "core/client/Copies.java",
+                                "core/client/SentCopies.java",
                                 "open = LongStream.of(open).filter(other -> other != batch).toArray();",
                                 "open = NONE;")
                         .from(60)
@@ -127,7 +127,10 @@ final class OtherMutants {
                                 "backlog.removeAll(); inFlight.landAll(); life",
                                 "backlog.removeAll(); all.forEach(command -> command.copies.forget());"
                                         + " inFlight.landAll(); life")
-                        .patch("core/client/Copies.java", "int sent() {", "void forget() { open = NONE; } int sent() {")
+                        .patch(
+                                "core/client/SentCopies.java",
+                                "int sent() {",
+                                "void forget() { open = NONE; } int sent() {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.client.RenewalTest#saysUnknownOfWhatLeftInASessionThatHas"
                                         + "EndedAndWasNotAnswered"),
@@ -164,13 +167,13 @@ final class OtherMutants {
                                 "a late refusal speaks for a copy that was not refused")
                         .patch(COMMANDS, "if (!refused.life().equals(life)) {", "if (refused.serials() == null) {")
                         .caughtByUnitTest(
-                                "io.murmuration.core.client.CommandsTest#ignoresAnswersToAnotherLifeOrSession"),
+                                "io.murmuration.core.client.CommandTrackerTest#ignoresAnswersToAnotherLifeOrSession"),
                 Mutant.of(
                                 "read shares an index asked for before it",
                                 "reads",
                                 "a read is confirmed by a message that left before it came")
                         .patch(
-                                "core/client/Reads.java",
+                                "core/client/ReadTracker.java",
                                 "if (read.firstRound == NOT_ASKED || read.firstRound > ready.id()) {",
                                 "if (read.request == null) {")
                         .from(100000)

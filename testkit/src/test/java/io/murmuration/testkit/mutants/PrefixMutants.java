@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Bugs of the prefix of the log: how it is dropped, what takes its place, and from where a replica goes on. */
 final class PrefixMutants {
-    private static final String PREFIX = "core/log/Prefix.java";
+    private static final String PREFIX = "core/log/CompactedPrefix.java";
     private static final String STATE = "core/log/LogState.java";
     private static final String REPLICATION = "core/log/Replication.java";
     private static final String STARTING_POINT = "core/model/StartingPoint.java";
@@ -87,11 +87,14 @@ final class PrefixMutants {
                                 "EntryId kept = follows && end.index() < 0 ? end : null;")
                         .caughtByUnitTest(INSTALLING + "keepsWhatFollowsTheSnapshotIfTheLogHoldsItsLastEntry"),
                 Mutant.of("commit not raised by a snapshot", "§7", "the commit index stays behind the base")
-                        .patch(STATE, "commit = last.index(); feed.suspend();", "feed.suspend();")
+                        .patch(STATE, "commit = last.index(); applyWindow.suspend();", "applyWindow.suspend();")
                         .caughtBy("APPLIED_NEVER_FALLS", "CORE"),
                 Mutant.of("Machine fed before it is restored", "applying", "entries overtake the snapshot")
-                        .patch(STATE, "feed.suspend();", "feed.suspend(); feed.machineReady(last.index());")
-                        .patch("core/log/Feed.java", "if (ready) { throw", "if (ready && index != fed) { throw")
+                        .patch(
+                                STATE,
+                                "applyWindow.suspend();",
+                                "applyWindow.suspend(); applyWindow.machineReady(last.index());")
+                        .patch("core/log/ApplyWindow.java", "if (ready) { throw", "if (ready && index != fed) { throw")
                         .from(20)
                         .caughtBy("CORE: cannot follow", "CORE: has started twice"),
                 Mutant.of("restored before the record is durable", "§7", "the Machine is ahead of what a crash leaves")
@@ -105,7 +108,7 @@ final class PrefixMutants {
                                 "figure 2",
                                 "a snapshot counts as a copy before its record is on disk")
                         .patch(
-                                "core/log/Durability.java",
+                                "core/log/DurabilityTracker.java",
                                 "durable = Math.min(durable, kept);",
                                 "durable = Math.max(snapshot, Math.min(durable, kept));")
                         .from(65)

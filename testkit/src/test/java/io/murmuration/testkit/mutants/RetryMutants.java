@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Bugs in the retries of commands and of snapshots. */
 final class RetryMutants {
-    private static final String COMMANDS = "core/client/Commands.java";
+    private static final String COMMANDS = "core/client/CommandTracker.java";
 
     private RetryMutants() {}
 
@@ -32,7 +32,7 @@ final class RetryMutants {
                                 "core/snapshot/Snapshots.java",
                                 "if (replacement != null) { replacement.wake(taking, now); }",
                                 "replacement = null;")
-                        .caughtByUnitTest("io.murmuration.core.snapshot.ServingTest"
+                        .caughtByUnitTest("io.murmuration.core.snapshot.SnapshotSenderTest"
                                 + "#asksAgainWithGrowingPausesUntilTheReplacementIsDurable"));
     }
 

@@ -5,8 +5,8 @@ import java.util.List;
 /** Bugs of Snapshots: what is kept, served, and pulled from others. */
 final class SnapshotMutants {
     private static final String SNAPSHOTS = "core/snapshot/Snapshots.java";
-    private static final String INTAKE = "core/snapshot/Intake.java";
-    private static final String PULL = "core/snapshot/Pull.java";
+    private static final String INTAKE = "core/snapshot/SnapshotReceiver.java";
+    private static final String PULL = "core/snapshot/SnapshotDownload.java";
 
     private static final String TESTS = "io.murmuration.core.snapshot.SnapshotsTest#";
 
@@ -20,8 +20,8 @@ final class SnapshotMutants {
                                 "a crash finds neither the entries nor the snapshot")
                         .patch(
                                 SNAPSHOTS,
-                                "saves.add(new Saves.Job(last, bytes, checksum, false));",
-                                "saves.add(new Saves.Job(last, bytes, checksum, false));"
+                                "saves.add(new SaveQueue.Job(last, bytes, checksum, false));",
+                                "saves.add(new SaveQueue.Job(last, bytes, checksum, false));"
                                         + " out.emit(new Effect.Compact(new Held(new SnapshotId(self, last.index(),"
                                         + " checksum), last, bytes.size())));")
                         .caughtBy("SNAPSHOT_FIRST"),
@@ -29,7 +29,10 @@ final class SnapshotMutants {
                                 "Log may install before the snapshot is saved",
                                 "snapshots",
                                 "the log rests on a snapshot that a crash takes away")
-                        .patch(SNAPSHOTS, "saves.add(job); saveNext();", "saves.add(job); saveNext(); intake.stored();")
+                        .patch(
+                                SNAPSHOTS,
+                                "saves.add(job); saveNext();",
+                                "saves.add(job); saveNext(); receiver.stored();")
                         .caughtBy("SNAPSHOT_FIRST"),
                 Mutant.of(
                                 "older snapshot deleted before it is covered",
@@ -58,11 +61,11 @@ final class SnapshotMutants {
                                 "snapshot transfer",
                                 "what was deleted is answered with silence")
                         .patch(
-                                "core/snapshot/Serving.java",
+                                "core/snapshot/SnapshotSender.java",
                                 "if (!id.equals(loading) && (newest == null || !id.equals(newest.id()))) {",
                                 "if (!id.equals(loading) && newest == null) {")
-                        .caughtByUnitTest(
-                                "io.murmuration.core.snapshot.ServingTest#saysThatAnySnapshotButTheNewestIsGone"));
+                        .caughtByUnitTest("io.murmuration.core.snapshot.SnapshotSenderTest"
+                                + "#saysThatAnySnapshotButTheNewestIsGone"));
     }
 
     static List<Mutant> pulling() {
@@ -116,7 +119,7 @@ final class SnapshotMutants {
                 Mutant.of("gone is not heard", "snapshot transfer", "a follower waits for a snapshot that was deleted")
                         .patch(
                                 INTAKE,
-                                "if (current == null || current.phase() != Pull.Phase.BYTES",
+                                "if (current == null || current.phase() != SnapshotDownload.Phase.BYTES",
                                 "if (current == null || current.received() >= 0")
                         .caughtByUnitTest(TESTS + "startsAnewAtZeroWhenTheHolderNoLongerHasIt"),
                 Mutant.of("decoded is not what was offered", "snapshots", "another entry than offered is believed")
@@ -128,8 +131,8 @@ final class SnapshotMutants {
                                 "a state is taken that the log does not go on" + " from")
                         .patch(
                                 SNAPSHOTS,
-                                "if (seeding != null && held.snapshot().id().index() >= seeding.index()) {",
-                                "if (seeding != null) {")
+                                "if (requester != null && held.snapshot().id().index() >= requester.index()) {",
+                                "if (requester != null) {")
                         .caughtByUnitTest(TESTS + "asksTheOthersInTurnForAStateUntilOneIsInstalled"),
                 Mutant.of(
                                 "nobody takes one for who has none",

@@ -6,8 +6,8 @@ import java.util.List;
  * Bugs of leading while something stands still, of being preferred or stopped, and of leases: in worlds made for them.
  */
 final class StallMutants {
-    private static final String PULSES = "core/election/Pulses.java";
-    private static final String SUCCESSION = "core/election/Succession.java";
+    private static final String PULSES = "core/election/StallDetector.java";
+    private static final String SUCCESSION = "core/election/TransferCoordinator.java";
 
     private StallMutants() {}
 
@@ -42,13 +42,13 @@ final class StallMutants {
         return List.of(
                 Mutant.of("nobody is preferred", "stalls", "who should lead never does")
                         .patch(
-                                "core/election/Preference.java",
+                                "core/election/PriorityTransfer.java",
                                 "return long2T ? Optional.ofNullable(preferred) : Optional.empty();",
                                 "return Optional.empty();")
                         .inWorldsWith("PRIORITIES")
                         .caughtBy("LIVENESS"),
                 Mutant.of("stopped without handing over", "thesis 3.10", "a time-out passes before anybody leads again")
-                        .patch(SUCCESSION, "leave(voters.apply(now), now);", "desk.emit(new Effect.Relieved());")
+                        .patch(SUCCESSION, "leave(voters.apply(now), now);", "state.emit(new Effect.Relieved());")
                         .inWorldsWith("RETIREMENT")
                         .caughtBy("GENTLE_RETIREMENT"));
     }

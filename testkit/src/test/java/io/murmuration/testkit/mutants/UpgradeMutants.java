@@ -5,7 +5,7 @@ import java.util.List;
 /** Bugs in the activation of feature levels, and in snapshots of mutable states. */
 final class UpgradeMutants {
 
-    private static final String ACTIVATION = "core/log/Activation.java";
+    private static final String ACTIVATION = "core/log/FeatureActivation.java";
     private static final String MACHINE = "core/apply/Machine.java";
     private static final String[] UPGRADES = {"UPGRADE", "LOSS", "DOUBLE", "CHANGE_MEMBERS"};
 
@@ -28,11 +28,11 @@ final class UpgradeMutants {
                                 ACTIVATION,
                                 ".filter(peer -> !peer.equals(state.self()))",
                                 ".filter(peer -> !peer.equals(state.self()) && state.members().votes(peer))")
-                        .caughtByUnitTest("io.murmuration.core.log.ActivationTest#waitsForLearnersToo"),
+                        .caughtByUnitTest("io.murmuration.core.log.FeatureActivationTest#waitsForLearnersToo"),
                 Mutant.of("a late confirmation counts", "feature levels", "a member that was rolled back is locked out")
                         .patch(ACTIVATION, "if (answer.sequence() == round) {", "if (answer.sequence() <= round) {")
                         .caughtByUnitTest(
-                                "io.murmuration.core.log.ActivationTest#ignoresAConfirmationOfAnEarlierRound"),
+                                "io.murmuration.core.log.FeatureActivationTest#ignoresAConfirmationOfAnEarlierRound"),
                 Mutant.of(
                                 "logs ahead of the level",
                                 "feature levels",

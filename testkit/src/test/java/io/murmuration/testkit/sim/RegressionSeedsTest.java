@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.testkit.sim.scenario.Registers;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

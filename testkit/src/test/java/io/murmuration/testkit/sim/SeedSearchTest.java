@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.testkit.sim.scenario.Registers;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -38,11 +39,11 @@ final class SeedSearchTest {
 
     @Test
     void holdsInWorldsOfSeveralGroups() throws InterruptedException {
-        Seeds run = new Seeds(
+        SeedRunner run = new SeedRunner(
                 SimulatedCluster.of(Registers.machine()).withoutEncoding().groups(4), Registers::next, processors());
 
         // At least 50, however few are asked for: what is looked for below is rare.
-        Seeds.Sum sum = run.run(1, Math.max(50, SEEDS / 40));
+        SeedRunner.Sum sum = run.run(1, Math.max(50, SEEDS / 40));
 
         assertThat(run.violations()).isEmpty();
         assertThat(sum.total().groups()).isEqualTo(4 * sum.seeds());
@@ -52,11 +53,11 @@ final class SeedSearchTest {
     }
 
     private static void searchMixedWorlds(long first, long last) throws InterruptedException {
-        Seeds run =
-                new Seeds(SimulatedCluster.of(Registers.machine()).withoutEncoding(), Registers::next, processors());
+        SeedRunner run = new SeedRunner(
+                SimulatedCluster.of(Registers.machine()).withoutEncoding(), Registers::next, processors());
         long seeds = last - first + 1;
 
-        Seeds.Sum sum = run.run(first, last);
+        SeedRunner.Sum sum = run.run(first, last);
 
         assertThat(run.violations()).isEmpty();
         System.out.println(sum);
@@ -70,7 +71,7 @@ final class SeedSearchTest {
 
     private static void searchOtherSizes(long first, long last) throws InterruptedException {
         for (int nodes : List.of(1, 2, 3, 7)) {
-            Seeds run = new Seeds(
+            SeedRunner run = new SeedRunner(
                     SimulatedCluster.of(Registers.machine()).withoutEncoding().nodes(nodes),
                     Registers::next,
                     processors());

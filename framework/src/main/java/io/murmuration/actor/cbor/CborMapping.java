@@ -1,0 +1,160 @@
+package io.murmuration.actor.cbor;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.NotSerializableException;
+import java.io.OutputStream;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** How {@code murmuration-cbor} writes and reads the values of one declared type. Thread-safe. */
+public final class CborMapping {
+
+    private final String manifest;
+    private final Map<WriteMode, ObjectWriter> writers = new EnumMap<>(WriteMode.class);
+    private final ObjectReader reader;
+    /** Null if only Jackson can read the type. */
+    private final @Nullable PlainRecordReader plainReader;
+    /** Null if only Jackson can write the type. */
+    private final @Nullable PlainRecordWriter plainWriter;
+
+    private final boolean orderMayVary;
+
+    /** Opens the same bytes as often as needed. */
+    @FunctionalInterface
+    private interface Source {
+        JsonParser open() throws IOException;
+    }
+
+    /**
+     * @param plain the user's mapper
+     * @param tagged the same with {@link TaggedEncodingModule}
+     * @param sorting the same with {@link SortedModule} too
+     */
+    CborMapping(JavaType type, ObjectMapper plain, ObjectMapper tagged, ObjectMapper sorting) {
+        // Interned like the manifests that are read, so that a lookup compares no characters.
+        manifest = type.toCanonical().intern();
+        ObjectWriter writer = tagged.writerFor(type);
+        for (WriteMode mode : WriteMode.values()) {
+            // Only replies need the sorting writer, so it resolves its serializers on first use.
+            ObjectWriter base = mode == WriteMode.CANONICAL
+                    ? sorting.writer()
+                            .without(SerializationFeature.EAGER_SERIALIZER_FETCH)
+                            .forType(type)
+                    : writer;
+            writers.put(mode, base.withAttribute(WriteMode.class, mode));
+        }
+        reader = tagged.readerFor(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+        plainReader = PlainRecordReader.of(tagged, type);
+        plainWriter = PlainRecordWriter.of(tagged, type);
+        orderMayVary = IterationOrder.mayVary(plain, type);
+    }
+
+    public String manifest() {
+        return manifest;
+    }
+
+    /** The bytes by which replicas compare a value, given those that {@link #write} returned. */
+    public byte[] canonical(Object value, byte[] written) throws IOException {
+        boolean asWritten = plainWriter != null || !(orderMayVary || CborTags.mayOccurIn(written));
+        return asWritten ? written : writeExactly(value, WriteMode.CANONICAL);
+    }
+
+    /** Writes in {@link WriteMode#BASE} or {@link WriteMode#TAGGED}, the latter with escapes if it needs them. */
+    public byte[] write(Object value, WriteMode mode) throws IOException {
+        byte[] bytes = plainWriter != null ? plainWriter.write(value) : null;
+        if (bytes != null) {
+            return bytes;
+        }
+        try {
+            return writeExactly(value, mode);
+        } catch (JacksonException e) {
+            if (mode == WriteMode.BASE) {
+                throw e;
+            }
+            return writeExactly(value, WriteMode.ESCAPED);
+        }
+    }
+
+    /** Writes in exactly this mode, and notes the large containers if asked to. */
+    public void write(Object value, WriteMode mode, OutputStream to, @Nullable LargeContainers large)
+            throws IOException {
+        ObjectWriter writer = Objects.requireNonNull(writers.get(mode));
+        writer = large == null ? writer : writer.withAttribute(LargeContainers.class, large);
+        try (JsonGenerator out = writer.createGenerator(to)) {
+            writer.writeValue(mode.escapes() ? new EscapingGenerator(out) : out, value);
+        }
+    }
+
+    private byte[] writeExactly(Object value, WriteMode mode) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        write(value, mode, bytes, null);
+        return bytes.toByteArray();
+    }
+
+    public Object read(byte[] bytes) throws IOException {
+        Object value = plainReader != null ? plainReader.read(bytes) : null;
+        return value != null ? value : read(reader, () -> reader.createParser(bytes));
+    }
+
+    public Object read(Supplier<InputStream> bytes, @Nullable LargeContainers large) throws IOException {
+        return read(
+                large == null ? reader : reader.withAttribute(LargeContainers.class, large),
+                () -> reader.createParser(bytes.get()));
+    }
+
+    private Object read(ObjectReader with, Source source) throws IOException {
+        ConversionTracker conversions = new ConversionTracker();
+        Object value;
+        try (JsonParser in = source.open()) {
+            value = with.withAttribute(ConversionTracker.class, conversions).readValue(in);
+        }
+        if (value == null) {
+            throw new NotSerializableException("The bytes hold null instead of a " + manifest + ".");
+        }
+        if (!conversions.isEmpty()) {
+            requireUnchanged(value, conversions, source);
+        }
+        return value;
+    }
+
+    private void requireUnchanged(Object value, ConversionTracker conversions, Source source) throws IOException {
+        Map<String, Long> stored;
+        try (JsonParser in = source.open()) {
+            stored = conversions.checksums(in);
+        }
+        String change = null;
+        // The bytes do not say in which mode they were written.
+        for (WriteMode mode : List.of(WriteMode.ESCAPED, WriteMode.BASE)) {
+            BlocksOutput again = new BlocksOutput(Long.MAX_VALUE);
+            try {
+                write(value, mode, again, null);
+            } catch (JacksonException e) {
+                change = change != null ? change : conversions.firstChange(stored, Map.of());
+                continue;
+            }
+            try (JsonParser in = reader.createParser(new BlocksInput(again.written()))) {
+                change = conversions.firstChange(stored, conversions.checksums(in));
+            }
+            if (change == null) {
+                return;
+            }
+        }
+        throw new NotSerializableException(
+                change + " Restore the former type of that component, and add a new component or command beside it.");
+    }
+}

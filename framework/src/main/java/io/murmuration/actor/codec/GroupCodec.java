@@ -1,0 +1,480 @@
+package io.murmuration.actor.codec;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import io.murmuration.Group;
+import io.murmuration.actor.cbor.BlocksInput;
+import io.murmuration.actor.cbor.CborMapping;
+import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.actor.cbor.CborTags;
+import io.murmuration.actor.cbor.Difference;
+import io.murmuration.actor.cbor.EscapingGenerator;
+import io.murmuration.actor.cbor.Mutability;
+import io.murmuration.actor.cbor.SealedTypes;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.Encodings;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Verification;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Encodes the commands, queries, replies and states of one group. A class that Pekko's configuration binds to a
+ * serializer is encoded by that one, all others by {@code murmuration-cbor}; Java serialization is never used. It takes
+ * the types of its group only, in both directions: bytes cannot name a class to be loaded. Each value that it encodes
+ * is decoded and compared, and refused if it would change. Thread-safe.
+ *
+ * @since 0.1.0
+ */
+public class GroupCodec implements Codec {
+    /**
+     * Ends the manifest of a command in the tagged encoding. A leader of an older build refuses it as an unknown type.
+     */
+    private static final String TAGGED = ";tagged";
+
+    private static final String ACTIVATE =
+            "upgrade all members and let them activate feature level 1, which preserves more values";
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupCodec.class);
+
+    private final Serialization serialization;
+    private final SerializerBindings bindings;
+    private final CborSerializer cbor;
+    private final Map<Class<?>, CborMapping> byClass = new HashMap<>();
+    private final Map<JavaType, CborMapping> byDeclaration = new HashMap<>();
+    private final Map<String, CborMapping> byManifest = new HashMap<>();
+    private final List<Class<?>> bound = new ArrayList<>();
+    private final Set<Integer> serializers = new HashSet<>();
+    private final Map<Class<?>, ValueEncoder> encoders = new ConcurrentHashMap<>();
+    private final long replyShape;
+    private final Set<String> typeParts;
+    private final StateTypes stateTypes;
+    /** For texts that Pekko's serializer of strings would alter; null if the group has no such reply or state. */
+    private final @Nullable CborMapping escapedText;
+
+    private GroupCodec(SerializerBindings bindings, CborSerializer cbor, GroupTypes types, TypeWalk walked) {
+        this.bindings = bindings;
+        this.serialization = bindings.serialization();
+        this.cbor = cbor;
+        types.exact().keySet().forEach(type -> byClass.put(type.getRawClass(), cbor.form(type)));
+        types.declared().keySet().forEach(type -> byDeclaration.put(type, cbor.form(type)));
+        byClass.values().forEach(form -> byManifest.put(form.manifest(), form));
+        byDeclaration.values().forEach(form -> byManifest.put(form.manifest(), form));
+        for (JavaType type : types.bound().keySet()) {
+            Serializer serializer = bindings.of(type.getRawClass());
+            if (serializer != null) {
+                bound.add(type.getRawClass());
+                serializers.add(serializer.identifier());
+            }
+        }
+        replyShape = new ReplyShape(cbor.mapper(), types).hash();
+        typeParts = TypeParts.declaredBy(walked.classes());
+        stateTypes = new StateTypes(cbor.mapper().getTypeFactory(), walked.classes());
+        escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
+    }
+
+    /** Copies a checked codec, for the subclass under the released name. */
+    protected GroupCodec(GroupCodec other) {
+        bindings = other.bindings;
+        serialization = other.serialization;
+        cbor = other.cbor;
+        byClass.putAll(other.byClass);
+        byDeclaration.putAll(other.byDeclaration);
+        byManifest.putAll(other.byManifest);
+        bound.addAll(other.bound);
+        serializers.addAll(other.serializers);
+        replyShape = other.replyShape;
+        typeParts = other.typeParts;
+        stateTypes = other.stateTypes;
+        escapedText = other.escapedText;
+    }
+
+    /**
+     * The codec of a group that is being started. Checks that all its types can be encoded and decoded, so that this is
+     * known now and not when the first message fails.
+     *
+     * @param system the ActorSystem, whose serialization is used
+     * @param group the group
+     * @return a codec for the group's commands, queries, replies and states
+     * @throws IllegalArgumentException if a type cannot be encoded, with the group, the type, its component and what to
+     *     do
+     */
+    public static Codec forGroup(ActorSystem<?> system, Group<?> group) {
+        return checked(system, "The group \"" + group.name() + "\" cannot be started: ", (factory, bindings, cbor) -> {
+            GroupTypes types = GroupTypes.of(group.machine(), factory, bindings);
+            TypeWalk walked = TypeWalk.over(types, cbor);
+            GroupCodec codec = new GroupCodec(bindings, cbor, types, walked);
+            TypeCheck check = new TypeCheck(group.name(), types, codec::copyUnchecked, cbor);
+            check.run(walked);
+            if (!InitialStates.isInUse(group.machine().initial())) {
+                check.initial(group.machine().initial());
+                codec.warnOfFailingSnapshots(group);
+            }
+            return codec;
+        });
+    }
+
+    /**
+     * The codec of a client on a node without a replica.
+     *
+     * @param system the ActorSystem, whose serialization is used
+     * @param group the group's name
+     * @param commands the classes of its commands
+     * @param queries the classes of its queries
+     * @return a codec for the group's commands and queries and their replies
+     * @throws IllegalArgumentException as {@link #forGroup} throws it
+     */
+    public static Codec forClient(
+            ActorSystem<?> system, String group, Collection<Class<?>> commands, Collection<Class<?>> queries) {
+        return checked(system, "No client of the group \"" + group + "\" can be made: ", (factory, bindings, cbor) -> {
+            GroupTypes types = GroupTypes.ofClient(commands, queries, factory, bindings);
+            TypeWalk walked = TypeWalk.over(types, cbor);
+            GroupCodec codec = new GroupCodec(bindings, cbor, types, walked);
+            new TypeCheck(group, types, codec::copyUnchecked, cbor).run(walked);
+            return codec;
+        });
+    }
+
+    /** Makes a codec and checks its types. */
+    @FunctionalInterface
+    private interface Making {
+        GroupCodec make(TypeFactory factory, SerializerBindings bindings, CborSerializer cbor);
+    }
+
+    private static Codec checked(ActorSystem<?> system, String otherwise, Making making) {
+        SerializerBindings bindings = SerializerBindings.of(system);
+        CborSerializer cbor = CborSerializer.of(bindings.serialization());
+        try {
+            GroupCodec codec = making.make(cbor.mapper().getTypeFactory(), bindings, cbor);
+            cbor.allow(codec.byManifest.values());
+            return codec;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(otherwise + e.getMessage(), e);
+        }
+    }
+
+    /** A program whose initial state differs only in what {@code equals} ignores still starts. */
+    private void warnOfFailingSnapshots(Group<?> group) {
+        try {
+            encodeState(group.machine().initial(), Long.MAX_VALUE);
+        } catch (CodecException e) {
+            LOG.warn("[{}] snapshots will fail, as one of the initial state does ({})", group.name(), e.getMessage());
+        }
+    }
+
+    /** The type's name in a manifest of {@code murmuration-cbor}. */
+    public static String typeOf(String manifest) {
+        return manifest.endsWith(TAGGED) ? manifest.substring(0, manifest.length() - TAGGED.length()) : manifest;
+    }
+
+    @Override
+    public Encoded encode(Object value) {
+        return checked(value, true).encoded();
+    }
+
+    @Override
+    public Object copy(Object value) {
+        return checked(value, true).copy();
+    }
+
+    @Override
+    public Encodings encodeForLog(Object value) {
+        Encoded base = null;
+        String whyNoBase = "";
+        try {
+            ValueEncoder.Checked checked = checked(value, false);
+            if (checked.difference() == null || checked.encoded().serializer() != CborSerializer.IDENTIFIER) {
+                return Encodings.of(checked.encoded());
+            }
+            base = checked.encoded();
+        } catch (CodecException e) {
+            whyNoBase = String.valueOf(e.getMessage());
+        }
+        Encoded tagged = encode(value);
+        if (tagged.equals(base)) {
+            return Encodings.of(tagged);
+        }
+        return new Encodings(
+                new Encoded(tagged.serializer(), tagged.manifest() + TAGGED, tagged.bytes()), base, whyNoBase);
+    }
+
+    @Override
+    public @Nullable Encoded atBaseLevel(Encoded reply) {
+        if (reply.serializer() != CborSerializer.IDENTIFIER || !CborTags.mayOccurIn(reply.bytes())) {
+            return reply;
+        }
+        try {
+            return checked(decode(reply), false).encoded();
+        } catch (CodecException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public int featureLevel(Encoded command) {
+        boolean tagged = command.serializer() == CborSerializer.IDENTIFIER
+                && command.manifest().endsWith(TAGGED);
+        return tagged ? FeatureLevel.TAGGED_ENCODING : FeatureLevel.BASE;
+    }
+
+    private ValueEncoder.Checked checked(Object value, boolean tagged) {
+        ValueEncoder.Checked checked = encoder(value, tagged).encode(value, tagged);
+        Difference difference = checked.difference();
+        if (difference != null && Difference.isFinal(difference)) {
+            throw new CodecException(
+                    "Encoding would change it: " + difference.toString(value) + ".",
+                    null,
+                    difference.fields(value),
+                    checked.encoded());
+        }
+        return checked;
+    }
+
+    private Object copyUnchecked(Object value) {
+        return encoder(value, true).encode(value, true).copy();
+    }
+
+    @Override
+    public boolean knows(Encoded command) {
+        return command.serializer() == CborSerializer.IDENTIFIER
+                ? byManifest.containsKey(typeOf(command.manifest()))
+                : serializers.contains(command.serializer());
+    }
+
+    @Override
+    public Set<String> types() {
+        return Set.copyOf(byManifest.keySet());
+    }
+
+    @Override
+    public Set<String> typeParts() {
+        return typeParts;
+    }
+
+    @Override
+    public Set<String> partsOf(Encoded command) {
+        Set<String> parts = new HashSet<>(Set.of(typeOf(command.manifest())));
+        if (command.serializer() == CborSerializer.IDENTIFIER) {
+            TypeParts.collect(decode(command), parts);
+        }
+        return parts;
+    }
+
+    @Override
+    public boolean isImmutable(Object value) {
+        return Mutability.isImmutable(value);
+    }
+
+    @Override
+    public boolean isShareable(Object reply) {
+        return Mutability.isConstant(reply);
+    }
+
+    @Override
+    public EncodedState encodeState(Object state, long bytesMax) {
+        Verification<EncodedState> result = encodeAndVerifyState(state, bytesMax, FeatureLevel.LATEST);
+        if (result.failure() != null) {
+            throw new CodecException("The state cannot be stored: " + result.failure() + ".", null);
+        }
+        return result.encoded();
+    }
+
+    @Override
+    public Verification<EncodedState> encodeAndVerifyState(Object state, long bytesMax, int featureLevel) {
+        boolean tagged = featureLevel >= FeatureLevel.TAGGED_ENCODING;
+        ValueEncoder declared = encoder(state, tagged);
+        Verification<EncodedState> result;
+        try {
+            result = verified(declared, state, bytesMax, tagged);
+        } catch (CodecException e) {
+            if (!tagged && !(ClassUtil.getRootCause(e) instanceof Blocks.TooLargeException)) {
+                throw new CodecException(e.getMessage() + "; " + ACTIVATE, e);
+            }
+            return inferred(declared, state, bytesMax).orElseThrow(() -> e);
+        }
+        return result.failure() == null || !tagged
+                ? result
+                : inferred(declared, state, bytesMax).orElse(result);
+    }
+
+    /** A generic state is first tried as the reply type of the same class, whose type arguments may be others. */
+    private Optional<Verification<EncodedState>> inferred(ValueEncoder declared, Object state, long bytesMax) {
+        if (!(declared instanceof CborEncoder tried) || !byDeclaration.containsValue(tried.form())) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(stateTypes.infer(state))
+                .filter(type -> !type.toCanonical().equals(tried.form().manifest()))
+                .map(type -> verified(new CborEncoder(cbor.form(type), cbor.roundTrip()), state, bytesMax, true));
+    }
+
+    private static Verification<EncodedState> verified(
+            ValueEncoder encoder, Object state, long bytesMax, boolean tagged) {
+        ValueEncoder.CheckedState checked = encoder.encodeState(state, bytesMax, tagged);
+        Difference difference = checked.difference();
+        String failure = null;
+        if (checked.heapTooSmall()) {
+            failure = "the heap of " + (Runtime.getRuntime().maxMemory() >> 20)
+                    + " MiB is too small to decode and verify it; raise -Xmx";
+        } else if (difference != null && difference.severity() != Difference.Severity.CLASS_ONLY) {
+            failure = "decoding changes the state, as " + difference.toString(state) + "; "
+                    + (tagged ? "deploy a version whose state survives encoding" : ACTIVATE);
+        }
+        return new Verification<>(checked.encoded(), failure);
+    }
+
+    @Override
+    public Object decode(Encoded encoded) {
+        try {
+            return encoded.serializer() == CborSerializer.IDENTIFIER
+                    ? formOf(encoded.manifest()).read(encoded.bytes())
+                    : decodeBound(encoded);
+        } catch (CodecException e) {
+            throw e;
+        } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
+            throw undecodable(encoded.serializer(), encoded.manifest(), e);
+        }
+    }
+
+    @Override
+    public Object decodeState(EncodedState encoded) {
+        try {
+            return encoded.serializer() == CborSerializer.IDENTIFIER
+                    ? stateFormOf(encoded.manifest()).read(() -> new BlocksInput(encoded.bytes()), null)
+                    : Codec.super.decodeState(encoded);
+        } catch (CodecException e) {
+            throw e;
+        } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
+            throw undecodable(encoded.serializer(), encoded.manifest(), e);
+        }
+    }
+
+    /** Only murmuration-cbor is asked: what a serializer of the user's own writes is taken as it is. */
+    @Override
+    public byte[] canonical(Object value, Encoded encoded) {
+        CborMapping form =
+                encoded.serializer() == CborSerializer.IDENTIFIER ? byManifest.get(encoded.manifest()) : null;
+        if (form == null) {
+            return encoded.bytes();
+        }
+        try {
+            return form.canonical(value, encoded.bytes());
+        } catch (IOException e) {
+            throw new CodecException(
+                    "A " + value.getClass().getName() + " cannot be brought into its canonical form: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    @Override
+    public long replyShape() {
+        return replyShape;
+    }
+
+    private ValueEncoder encoder(Object value, boolean tagged) {
+        if (tagged && escapedText != null && value instanceof String text && EscapingGenerator.needsEscaping(text)) {
+            return new CborEncoder(escapedText, cbor.roundTrip());
+        }
+        return encoders.computeIfAbsent(SealedTypes.classOf(value), this::encoderOf);
+    }
+
+    private CborMapping stateFormOf(String manifest) {
+        JavaType inferred =
+                byManifest.containsKey(manifest) || !manifest.endsWith(">") ? null : stateTypes.parse(manifest);
+        return inferred == null ? formOf(manifest) : cbor.form(inferred);
+    }
+
+    private CborMapping formOf(String manifest) {
+        CborMapping form = byManifest.get(typeOf(manifest));
+        if (form == null && escapedText != null && manifest.equals(escapedText.manifest())) {
+            return escapedText;
+        }
+        if (form == null) {
+            throw new CodecException(
+                    "The type " + manifest
+                            + " is none of the commands, replies and states of this group, so it is not decoded. If an"
+                            + " earlier version of the application had it, keep its record and its fold; if a later"
+                            + " one has it, deploy that on this node too.",
+                    null);
+        }
+        return form;
+    }
+
+    private Object decodeBound(Encoded encoded) {
+        if (!serializers.contains(encoded.serializer())) {
+            throw new CodecException(
+                    "No command, reply or state of this group is bound to the serializer " + encoded.serializer()
+                            + " (manifest \"" + encoded.manifest() + "\"), so it is not asked. All nodes need the same"
+                            + " pekko.actor.serialization-bindings.",
+                    null);
+        }
+        Object value = BoundEncoder.decode(serialization, encoded);
+        // No stream: each reply comes by here.
+        for (Class<?> type : bound) {
+            if (type.isInstance(value)) {
+                return value;
+            }
+        }
+        throw unknown(SealedTypes.classOf(value));
+    }
+
+    private ValueEncoder encoderOf(Class<?> type) {
+        CborMapping exact = byClass.get(type);
+        if (exact != null) {
+            return new CborEncoder(exact, cbor.roundTrip());
+        }
+        if (bound.stream().anyMatch(each -> each.isAssignableFrom(type))) {
+            Serializer serializer = bindings.of(type);
+            if (serializer != null && serializers.contains(serializer.identifier())) {
+                return new BoundEncoder(serialization, serializer, cbor.roundTrip());
+            }
+        }
+        List<CborMapping> declared = byDeclaration.entrySet().stream()
+                .filter(each -> each.getKey().getRawClass().isAssignableFrom(type))
+                .map(Map.Entry::getValue)
+                .toList();
+        if (declared.size() > 1) {
+            throw new CodecException(
+                    type.getName() + " is both a " + declared.get(0).manifest() + " and a "
+                            + declared.get(1).manifest()
+                            + ", so it is not known as which to encode it. Wrap it in a record.",
+                    null);
+        }
+        if (declared.isEmpty()) {
+            throw unknown(type);
+        }
+        return new CborEncoder(declared.get(0), cbor.roundTrip());
+    }
+
+    private static CodecException undecodable(int serializer, String manifest, Throwable cause) {
+        return new CodecException(
+                "Bytes of serializer " + serializer + " and manifest \"" + manifest + "\" cannot be decoded: "
+                        + (cause instanceof Exception ? cause.getMessage() : cause),
+                cause);
+    }
+
+    private static CodecException unknown(Class<?> type) {
+        return new CodecException(
+                type.getName()
+                        + " is none of the commands, replies and states of this group. Give it a fold, or declare"
+                        + " it as the R of a Command<R>.",
+                null);
+    }
+}

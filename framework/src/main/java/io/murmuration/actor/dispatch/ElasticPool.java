@@ -1,0 +1,358 @@
+package io.murmuration.actor.dispatch;
+
+import com.typesafe.config.Config;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinPool.ForkJoinWorkerThreadFactory;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.RecursiveAction;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.Scheduler;
+import org.apache.pekko.dispatch.DispatcherPrerequisites;
+import org.apache.pekko.dispatch.ExecutionContexts;
+import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
+import org.apache.pekko.dispatch.ExecutorServiceFactory;
+import org.apache.pekko.dispatch.ForkJoinExecutorConfigurator;
+import org.apache.pekko.dispatch.MonitorableThreadFactory;
+import org.apache.pekko.dispatch.ThreadPoolConfig;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A fork-join pool whose waiting tasks still run when application code holds all its threads. If tasks wait and none
+ * has started since the last {@link #check}, the held threads are left to their tasks and the queue moves to a new
+ * pool: at once and with twice the threads if they are blocked, later and with as many if they compute, since more
+ * threads would then only take processor time from elections and replication.
+ *
+ * <p>Thread-safe. It stops adding threads at {@link Settings#threadsMax}.
+ */
+public final class ElasticPool extends AbstractExecutorService {
+    /** A pool that has grown returns to its configured size after so many checks without a stall. */
+    static final int SHRINK_AFTER_CHECKS = 200;
+
+    /** Threads that together used less processor time between two checks are blocked. */
+    private static final long BLOCKED_CPU_NANOS = 200_000;
+
+    private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final Logger LOG = LoggerFactory.getLogger(ElasticPool.class);
+
+    /**
+     * The size of a pool and when it grows.
+     *
+     * @param parallelism the number of threads while none is held
+     * @param threadsMax no threads are added beyond this many, including those that are held
+     * @param busyChecks after how many stalled checks threads that compute are replaced
+     * @param fifo whether a thread runs the tasks that it submits in order
+     */
+    record Settings(int parallelism, int threadsMax, long busyChecks, boolean fifo) {}
+
+    private final String name;
+    private final Settings settings;
+    private final ForkJoinWorkerThreadFactory threads;
+    private volatile Generation current;
+
+    /** Whether a task has started since the last check. */
+    private volatile boolean started;
+
+    // Guarded by this.
+    private final List<Generation> retired = new ArrayList<>();
+    private @Nullable Cancellable checking;
+    private long stalledChecks;
+    private long healthyChecks;
+    private long cpuNanos;
+    private long warnedAt = System.nanoTime() - WARN_EVERY_NANOS;
+
+    ElasticPool(String name, Settings settings, ForkJoinWorkerThreadFactory threads) {
+        this.name = name;
+        this.settings = settings;
+        this.threads = threads;
+        this.current = generation(settings.parallelism());
+    }
+
+    private Generation generation(int parallelism) {
+        return new Generation(parallelism, threads, settings.fifo(), ConcurrentHashMap.newKeySet());
+    }
+
+    private synchronized ElasticPool checkedBy(Scheduler scheduler, Duration every) {
+        try {
+            checking = scheduler.scheduleWithFixedDelay(
+                    every, every, this::check, ExecutionContexts.fromExecutor(Runnable::run));
+        } catch (IllegalStateException terminated) {
+            // Pekko creates a pool again for a late task of a terminated system, which has nothing left to protect.
+        }
+        return this;
+    }
+
+    @Override
+    public void execute(Runnable work) {
+        Task task = new Task(work);
+        while (true) {
+            Generation pool = current;
+            try {
+                pool.execute(task);
+                return;
+            } catch (RejectedExecutionException rejected) {
+                if (pool.equals(current)) {
+                    throw rejected;
+                }
+            }
+        }
+    }
+
+    /** Looks for a stall. Called at a fixed interval by a thread that runs no application code. */
+    synchronized void check() {
+        if (isShutdown()) {
+            return;
+        }
+        retired.removeIf(Generation::isTerminated);
+        // A held thread can queue a task in its own pool at the moment that pool is retired.
+        retired.forEach(pool -> pool.moveQueueTo(current));
+        boolean stalled = !started && current.hasQueue();
+        started = false;
+        if (stalled) {
+            onStall();
+            return;
+        }
+        stalledChecks = 0;
+        if (++healthyChecks >= SHRINK_AFTER_CHECKS && current.getParallelism() != settings.parallelism()) {
+            replace(settings.parallelism());
+        }
+    }
+
+    private void onStall() {
+        healthyChecks = 0;
+        long before = cpuNanos;
+        cpuNanos = current.cpuNanos();
+        boolean blocked = ++stalledChecks > 1 && cpuNanos - before < BLOCKED_CPU_NANOS;
+        if (!blocked && stalledChecks < settings.busyChecks()) {
+            return;
+        }
+        int held = current.getPoolSize()
+                + retired.stream().mapToInt(Generation::getPoolSize).sum();
+        int wanted = blocked ? 2 * current.getParallelism() : settings.parallelism();
+        int added = Math.max(0, Math.min(wanted, settings.threadsMax() - held));
+        warn(held, added);
+        if (added > 0) {
+            replace(added);
+        }
+    }
+
+    /** On a thread of its own, since a log appender may block too. */
+    private void warn(int held, int added) {
+        long now = System.nanoTime();
+        if (now - warnedAt < WARN_EVERY_NANOS) {
+            return;
+        }
+        warnedAt = now;
+        Thread warning = new Thread(() -> LOG.warn(
+                "All threads of {} are held by tasks that block or run long. Find them in a thread dump, and move that"
+                        + " work to an executor of the application. held={} added={} threads-max={}",
+                name,
+                held,
+                added,
+                settings.threadsMax()));
+        warning.setDaemon(true);
+        warning.start();
+    }
+
+    private void replace(int parallelism) {
+        Generation old = current;
+        current = generation(parallelism);
+        retired.add(old);
+        old.shutdown();
+        old.moveQueueTo(current);
+        stalledChecks = 0;
+    }
+
+    /** {@return the number of threads that new tasks can use} */
+    int parallelism() {
+        return current.getParallelism();
+    }
+
+    @Override
+    public synchronized void shutdown() {
+        if (checking != null) {
+            checking.cancel();
+        }
+        current.shutdown();
+    }
+
+    @Override
+    public List<Runnable> shutdownNow() {
+        shutdown();
+        pools().forEach(Generation::shutdownNow);
+        return List.of();
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return current.isShutdown();
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return pools().stream().allMatch(Generation::isTerminated);
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+        long until = System.nanoTime() + unit.toNanos(timeout);
+        for (Generation pool : pools()) {
+            if (!pool.awaitTermination(until - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private synchronized List<Generation> pools() {
+        return Stream.concat(retired.stream(), Stream.of(current)).toList();
+    }
+
+    /** One fork-join pool, which takes tasks until it is replaced. */
+    private static final class Generation extends ForkJoinPool {
+        private final Set<Thread> workers;
+
+        Generation(int parallelism, ForkJoinWorkerThreadFactory threads, boolean fifo, Set<Thread> workers) {
+            super(parallelism, pool -> track(threads.newThread(pool), workers), null, fifo);
+            this.workers = workers;
+        }
+
+        private static ForkJoinWorkerThread track(ForkJoinWorkerThread worker, Set<Thread> workers) {
+            workers.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
+            workers.add(worker);
+            return worker;
+        }
+
+        boolean hasQueue() {
+            return hasQueuedSubmissions() || getQueuedTaskCount() > 0;
+        }
+
+        void moveQueueTo(Generation next) {
+            List<ForkJoinTask<?>> waiting = new ArrayList<>();
+            drainTasksTo(waiting);
+            waiting.forEach(next::execute);
+        }
+
+        /** Constant where the JVM does not measure it, so that a stall counts as blocking there. */
+        @SuppressWarnings("deprecation") // Thread.threadId needs Java 19
+        long cpuNanos() {
+            ThreadMXBean bean = ManagementFactory.getThreadMXBean();
+            if (!bean.isThreadCpuTimeSupported()) {
+                return 0;
+            }
+            return workers.stream()
+                    .mapToLong(worker -> Math.max(0, bean.getThreadCpuTime(worker.getId())))
+                    .sum();
+        }
+    }
+
+    /** Treats failures as Pekko's own pool does: the thread's handler decides whether the process goes on. */
+    @SuppressWarnings("serial") // never serialized
+    private final class Task extends RecursiveAction {
+        private final Runnable work;
+
+        Task(Runnable work) {
+            this.work = work;
+        }
+
+        @Override
+        protected void compute() {
+            // Read first: threads that all wrote it for each task would contend for its cache line.
+            if (!started) {
+                started = true;
+            }
+            try {
+                work.run();
+            } catch (Throwable failure) {
+                Thread thread = Thread.currentThread();
+                if (failure instanceof InterruptedException) { // Scala throws it without declaring it.
+                    thread.interrupt();
+                } else {
+                    thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+                }
+            }
+        }
+    }
+
+    /** Made by Pekko for {@code executor = "io.murmuration.actor.dispatch.ElasticPool$Configurator"}. */
+    public static final class Configurator extends ExecutorServiceConfigurator {
+        private final Config config;
+        private final DispatcherPrerequisites prerequisites;
+
+        /**
+         * Reads the dispatcher's {@code elastic} section, and its size from the section that {@code elastic.sized-by}
+         * names.
+         *
+         * @param config the dispatcher's
+         * @param prerequisites the system's
+         */
+        public Configurator(Config config, DispatcherPrerequisites prerequisites) {
+            super(config, prerequisites);
+            this.config = config;
+            this.prerequisites = prerequisites;
+        }
+
+        @Override
+        public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
+            // An application's dispatcher inherits its executor from the default one, but must keep its own bound.
+            boolean inherited = !id.startsWith("murmuration.") && !id.startsWith("pekko.actor.");
+            ForkJoinExecutorConfigurator plain =
+                    new ForkJoinExecutorConfigurator(config.getConfig("fork-join-executor"), prerequisites);
+            if (inherited || plain.isVirtualized() || !(threadFactory instanceof MonitorableThreadFactory factory)) {
+                return plain.createExecutorServiceFactory(id, threadFactory);
+            }
+            Config defaults = prerequisites.settings().config().getConfig("murmuration.elastic");
+            Config elastic =
+                    config.hasPath("elastic") ? config.getConfig("elastic").withFallback(defaults) : defaults;
+            Duration every = elastic.getDuration("check-interval");
+            if (every.isNegative() || every.isZero()) {
+                throw new IllegalArgumentException(
+                        "elastic.check-interval of " + id + " is " + every + "; it must be positive.");
+            }
+            Settings settings = new Settings(
+                    parallelism(elastic.getString("sized-by")),
+                    elastic.getInt("threads-max"),
+                    elastic.getString("busy-timeout").equals("off")
+                            ? Long.MAX_VALUE
+                            : elastic.getDuration("busy-timeout").dividedBy(every),
+                    config.getString("fork-join-executor.task-peeking-mode").equals("FIFO"));
+            MonitorableThreadFactory named = factory.withName(factory.name() + "-" + id);
+            return new ExecutorServiceFactory() {
+                @Override
+                public ExecutorService createExecutorService() {
+                    return new ElasticPool(id, settings, named).checkedBy(prerequisites.scheduler(), every);
+                }
+            };
+        }
+
+        private int parallelism(String section) {
+            Config size = config.getConfig(section);
+            if (section.equals("thread-pool-executor")) {
+                return size.getString("fixed-pool-size").equals("off")
+                        ? scaled(size, "core-pool-size")
+                        : size.getInt("fixed-pool-size");
+            }
+            return scaled(size, "parallelism");
+        }
+
+        private static int scaled(Config size, String key) {
+            return ThreadPoolConfig.scaledPoolSize(
+                    size.getInt(key + "-min"), size.getDouble(key + "-factor"), size.getInt(key + "-max"));
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.murmuration.actor.dispatch;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.dispatch.DispatcherPrerequisites;
+import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
+import org.apache.pekko.dispatch.ExecutorServiceFactory;
+
+/**
+ * The executor of the dispatcher on which commands are folded and queries answered: {@link UserCodeExecutor} with an
+ * {@link ElasticPool}.
+ */
+public class FoldExecutor extends AbstractExecutorService {
+    private final ExecutorService pool;
+    private final UserCodeExecutor userCode;
+
+    protected FoldExecutor(ExecutorService pool) {
+        this.pool = pool;
+        this.userCode = new UserCodeExecutor(pool);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        userCode.execute(task);
+    }
+
+    @Override
+    public void shutdown() {
+        pool.shutdown();
+    }
+
+    @Override
+    public List<Runnable> shutdownNow() {
+        return pool.shutdownNow();
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return pool.isShutdown();
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return pool.isTerminated();
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+        return pool.awaitTermination(timeout, unit);
+    }
+
+    /** Made by Pekko for {@code executor = "io.murmuration.actor.dispatch.FoldExecutor$Configurator"}. */
+    public static class Configurator extends ExecutorServiceConfigurator {
+        private final ElasticPool.Configurator pool;
+
+        /**
+         * Reads {@code fork-join-executor} of the dispatcher: the pool.
+         *
+         * @param config the dispatcher's
+         * @param prerequisites the system's
+         */
+        public Configurator(Config config, DispatcherPrerequisites prerequisites) {
+            super(config, prerequisites);
+            this.pool = new ElasticPool.Configurator(config, prerequisites);
+        }
+
+        @Override
+        public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
+            ExecutorServiceFactory pools = pool.createExecutorServiceFactory(id, threadFactory);
+            return new ExecutorServiceFactory() {
+                @Override
+                public ExecutorService createExecutorService() {
+                    return new FoldExecutor(pools.createExecutorService());
+                }
+            };
+        }
+    }
+}

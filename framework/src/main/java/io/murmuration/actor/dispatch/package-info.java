@@ -1,0 +1,9 @@
+/**
+ * Threads: the event loops that run the protocol, and the pools that keep application code off them.
+ *
+ * <p>Internal: these types may change in any build.
+ */
+@NullMarked
+package io.murmuration.actor.dispatch;
+
+import org.jspecify.annotations.NullMarked;

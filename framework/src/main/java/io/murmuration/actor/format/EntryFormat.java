@@ -1,0 +1,123 @@
+package io.murmuration.actor.format;
+
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Payload;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The binary form of log entries, the same on the wire and on disk. The command in an entry stays as its asker encoded
+ * it. Of the commands that a Gateway sent together only the first has numbers: those of the others follow from them.
+ */
+final class EntryFormat {
+    /** In place of an index, as which no entry has it: the next command of the same message, and nothing else. */
+    private static final long FOLLOWS = 0;
+
+    private static final int NO_OP = 1;
+    private static final int OPEN_SESSION = 2;
+    private static final int PROPOSED = 3;
+    private static final int MEMBERS_SET = 4;
+    private static final int MEMBERS_SET_WITH_LEVEL = 5;
+
+    private EntryFormat() {}
+
+    static void write(BinaryOutput out, List<Entry> entries) {
+        out.number(entries.size());
+        Entry before = null;
+        for (Entry entry : entries) {
+            if (before != null && entry.payload() instanceof Payload.Proposed proposed && follows(before, entry)) {
+                out.number(FOLLOWS);
+                ModelFormat.write(out, proposed.command());
+            } else {
+                write(out, entry);
+            }
+            before = entry;
+        }
+    }
+
+    static List<Entry> entries(BinaryInput in) {
+        int size = in.elements();
+        List<Entry> entries = new ArrayList<>(size);
+        Entry entry = null;
+        for (int i = 0; i < size; i++) {
+            long index = in.number();
+            entry = index == FOLLOWS
+                    ? following(entry, in)
+                    : new Entry(new EntryId(index, in.number()), in.signed(), payload(in));
+            entries.add(entry);
+        }
+        return entries;
+    }
+
+    /** Whether an entry carries a feature level. Such entries raise the version of their message or record. */
+    static boolean hasFeatureLevel(List<Entry> entries) {
+        for (Entry entry : entries) {
+            if (entry.payload() instanceof Payload.MembersSet set && ModelFormat.hasFeatureLevel(set.members())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean follows(Entry before, Entry entry) {
+        return before.payload() instanceof Payload.Proposed last
+                && entry.payload() instanceof Payload.Proposed next
+                && entry.index() == before.index() + 1
+                && entry.term() == before.term()
+                && entry.timeMillis() == before.timeMillis()
+                && next.session() == last.session()
+                && next.serial() == last.serial() + 1
+                && next.lowest() == last.lowest();
+    }
+
+    private static Entry following(@Nullable Entry before, BinaryInput in) {
+        if (before == null || !(before.payload() instanceof Payload.Proposed last)) {
+            throw new MalformedException("An entry is said to follow a command, but there is none before it.");
+        }
+        return new Entry(
+                new EntryId(before.index() + 1, before.term()),
+                before.timeMillis(),
+                new Payload.Proposed(last.session(), last.serial() + 1, last.lowest(), ModelFormat.encoded(in)));
+    }
+
+    private static void write(BinaryOutput out, Entry entry) {
+        if (entry.index() == FOLLOWS) {
+            throw new IllegalArgumentException("The log begins at index 1, so there is no entry " + entry.id() + ".");
+        }
+        ModelFormat.write(out, entry.id());
+        out.signed(entry.timeMillis());
+        Payload payload = entry.payload();
+        if (payload instanceof Payload.Proposed proposed) {
+            out.octet(PROPOSED);
+            out.number(proposed.session());
+            out.number(proposed.serial());
+            out.number(proposed.lowest());
+            ModelFormat.write(out, proposed.command());
+        } else if (payload instanceof Payload.NoOp) {
+            out.octet(NO_OP);
+        } else if (payload instanceof Payload.OpenSession open) {
+            out.octet(OPEN_SESSION);
+            out.uuid(open.life());
+            out.text(open.node());
+        } else if (payload instanceof Payload.MembersSet set) {
+            out.octet(ModelFormat.hasFeatureLevel(set.members()) ? MEMBERS_SET_WITH_LEVEL : MEMBERS_SET);
+            ModelFormat.writeWithLevel(out, set.members());
+        } else {
+            throw new IllegalArgumentException("There is no binary form for the payload " + payload + ".");
+        }
+    }
+
+    private static Payload payload(BinaryInput in) {
+        int kind = in.octet();
+        return switch (kind) {
+            case NO_OP -> new Payload.NoOp();
+            case OPEN_SESSION -> new Payload.OpenSession(in.uuid(), in.text());
+            case PROPOSED -> new Payload.Proposed(in.number(), in.number(), in.number(), ModelFormat.encoded(in));
+            case MEMBERS_SET, MEMBERS_SET_WITH_LEVEL ->
+                new Payload.MembersSet(ModelFormat.membersWithLevel(in, kind == MEMBERS_SET_WITH_LEVEL));
+            default -> throw new MalformedException("The kind of payload " + kind + " is unknown.");
+        };
+    }
+}

@@ -1,0 +1,241 @@
+package io.murmuration.actor.format;
+
+import io.murmuration.core.model.Epoch;
+import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.LogRpc.AppendEntries;
+import io.murmuration.core.model.LogRpc.Distrusted;
+import io.murmuration.core.model.LogRpc.Matched;
+import io.murmuration.core.model.LogRpc.Mismatched;
+import io.murmuration.core.model.LogRpc.Outdated;
+import io.murmuration.core.model.LogRpc.SnapshotOffer;
+import io.murmuration.core.model.LogRpc.TypesKnown;
+import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.MachineRpc.OutcomeHash;
+import io.murmuration.core.model.Rpc;
+import io.murmuration.core.model.SnapshotRpc;
+import io.murmuration.core.model.SnapshotRpc.Held;
+import io.murmuration.core.model.SnapshotRpc.SnapshotArrived;
+import io.murmuration.core.model.SnapshotRpc.SnapshotChunk;
+import io.murmuration.core.model.SnapshotRpc.SnapshotGone;
+import io.murmuration.core.model.SnapshotRpc.SnapshotHeld;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
+import io.murmuration.core.model.SnapshotRpc.SnapshotWanted;
+import java.util.List;
+import java.util.Set;
+
+/** The binary forms of what Logs say to each other, and of snapshots under way. */
+final class LogFormats {
+    /** The first version of {@link AppendEntries} that ends with a nonce. */
+    private static final int WITH_NONCE = 5;
+
+    private LogFormats() {}
+
+    /**
+     * Logs.
+     *
+     * @return a form for each {@link LogRpc}
+     */
+    static List<Format<? extends Rpc>> log() {
+        return List.of(
+                new Format<>("ae", 2, 3, AppendEntries.class, LogFormats::write, LogFormats::appendEntries)
+                        .withNextVersionIf(message -> EntryFormat.hasFeatureLevel(message.entries()))
+                        .withNextVersionIf(message -> message.nonce() != Epoch.NO_NONCE),
+                Format.first("am", Matched.class, LogFormats::write, LogFormats::matched),
+                Format.first("ax", Mismatched.class, LogFormats::write, LogFormats::mismatched),
+                Format.first("ao", Outdated.class, LogFormats::write, LogFormats::outdated),
+                Format.first("at", TypesKnown.class, LogFormats::write, LogFormats::typesKnown),
+                Format.first("so", SnapshotOffer.class, LogFormats::write, LogFormats::offer),
+                Format.first("ad", Distrusted.class, LogFormats::write, LogFormats::distrusted),
+                Format.first("lq", LogRpc.ConfirmLevel.class, LogFormats::write, LogFormats::confirmLevel),
+                Format.first("lc", LogRpc.LevelConfirmed.class, LogFormats::write, LogFormats::levelConfirmed));
+    }
+
+    /**
+     * Machines.
+     *
+     * @return a form for each {@link MachineRpc}
+     */
+    static List<Format<? extends Rpc>> machine() {
+        return List.of(Format.first(
+                "mh",
+                OutcomeHash.class,
+                (out, hash) -> {
+                    out.number(hash.index());
+                    out.fixed(hash.shape());
+                    out.fixed(hash.chain());
+                },
+                in -> new OutcomeHash(in.number(), in.fixed(), in.fixed())));
+    }
+
+    /**
+     * Snapshots.
+     *
+     * @return a form for each {@link SnapshotRpc}
+     */
+    static List<Format<? extends Rpc>> snapshot() {
+        return List.of(
+                Format.first(
+                        "sw",
+                        SnapshotWanted.class,
+                        (out, wanted) -> out.number(wanted.index()),
+                        in -> new SnapshotWanted(in.number())),
+                Format.first(
+                        "sh",
+                        SnapshotHeld.class,
+                        (out, held) -> write(out, held.snapshot()),
+                        in -> new SnapshotHeld(held(in))),
+                Format.first(
+                        "sa",
+                        SnapshotArrived.class,
+                        (out, arrived) -> write(out, arrived.id()),
+                        in -> new SnapshotArrived(snapshotId(in))),
+                Format.first("sp", SnapshotPull.class, LogFormats::write, LogFormats::pull),
+                Format.first("sc", SnapshotChunk.class, LogFormats::write, LogFormats::chunk),
+                Format.first(
+                        "sg",
+                        SnapshotGone.class,
+                        (out, gone) -> write(out, gone.id()),
+                        in -> new SnapshotGone(snapshotId(in))));
+    }
+
+    private static void write(BinaryOutput out, AppendEntries message) {
+        out.number(message.term());
+        out.number(message.sequence());
+        ModelFormat.write(out, message.previous());
+        EntryFormat.write(out, message.entries());
+        out.number(message.commit());
+        if (message.nonce() != Epoch.NO_NONCE) {
+            out.fixed(message.nonce());
+        }
+    }
+
+    private static AppendEntries appendEntries(BinaryInput in) {
+        return new AppendEntries(
+                in.number(),
+                in.number(),
+                ModelFormat.entryId(in),
+                EntryFormat.entries(in),
+                in.number(),
+                in.version() >= WITH_NONCE ? in.fixed() : Epoch.NO_NONCE);
+    }
+
+    private static void write(BinaryOutput out, Matched message) {
+        out.number(message.term());
+        out.number(message.sequence());
+        out.number(message.matched());
+    }
+
+    private static Matched matched(BinaryInput in) {
+        return new Matched(in.number(), in.number(), in.number());
+    }
+
+    private static void write(BinaryOutput out, Mismatched message) {
+        out.number(message.term());
+        out.number(message.sequence());
+        ModelFormat.write(out, message.hint());
+    }
+
+    private static Mismatched mismatched(BinaryInput in) {
+        return new Mismatched(in.number(), in.number(), ModelFormat.entryId(in));
+    }
+
+    private static void write(BinaryOutput out, Outdated message) {
+        out.number(message.term());
+        out.number(message.sequence());
+    }
+
+    private static Outdated outdated(BinaryInput in) {
+        return new Outdated(in.number(), in.number());
+    }
+
+    private static void write(BinaryOutput out, Distrusted message) {
+        out.number(message.term());
+        out.number(message.sequence());
+        out.uuid(message.incarnation());
+        out.number(message.acknowledged());
+    }
+
+    private static Distrusted distrusted(BinaryInput in) {
+        return new Distrusted(in.number(), in.number(), in.uuid(), in.number());
+    }
+
+    private static void write(BinaryOutput out, TypesKnown message) {
+        out.number(message.term());
+        out.number(message.sequence());
+        out.list(message.types().stream().sorted().toList(), BinaryOutput::text);
+    }
+
+    private static TypesKnown typesKnown(BinaryInput in) {
+        return new TypesKnown(in.number(), in.number(), Set.copyOf(in.list(BinaryInput::text)));
+    }
+
+    private static void write(BinaryOutput out, LogRpc.ConfirmLevel message) {
+        out.number(message.term());
+        out.number(message.sequence());
+    }
+
+    private static LogRpc.ConfirmLevel confirmLevel(BinaryInput in) {
+        return new LogRpc.ConfirmLevel(in.number(), in.number());
+    }
+
+    private static void write(BinaryOutput out, LogRpc.LevelConfirmed message) {
+        out.number(message.term());
+        out.number(message.sequence());
+        out.number(message.featureLevel());
+    }
+
+    private static LogRpc.LevelConfirmed levelConfirmed(BinaryInput in) {
+        return new LogRpc.LevelConfirmed(in.number(), in.number(), Math.toIntExact(in.number()));
+    }
+
+    private static void write(BinaryOutput out, SnapshotId id) {
+        ModelFormat.write(out, id.holder());
+        out.number(id.index());
+        out.fixed(id.checksum());
+    }
+
+    private static SnapshotId snapshotId(BinaryInput in) {
+        return new SnapshotId(ModelFormat.peer(in), in.number(), in.fixed());
+    }
+
+    private static void write(BinaryOutput out, SnapshotOffer message) {
+        out.number(message.term());
+        out.number(message.sequence());
+        write(out, message.snapshot());
+    }
+
+    private static SnapshotOffer offer(BinaryInput in) {
+        return new SnapshotOffer(in.number(), in.number(), held(in));
+    }
+
+    private static void write(BinaryOutput out, Held held) {
+        write(out, held.id());
+        ModelFormat.write(out, held.last());
+        out.number(held.size());
+    }
+
+    private static Held held(BinaryInput in) {
+        return new Held(snapshotId(in), ModelFormat.entryId(in), in.number());
+    }
+
+    private static void write(BinaryOutput out, SnapshotPull message) {
+        write(out, message.id());
+        out.number(message.offset());
+    }
+
+    private static SnapshotPull pull(BinaryInput in) {
+        return new SnapshotPull(snapshotId(in), in.number());
+    }
+
+    private static void write(BinaryOutput out, SnapshotChunk message) {
+        write(out, message.id());
+        out.number(message.offset());
+        out.blocks(message.bytes());
+        out.flag(message.last());
+    }
+
+    private static SnapshotChunk chunk(BinaryInput in) {
+        return new SnapshotChunk(snapshotId(in), in.number(), in.blocks(), in.flag());
+    }
+}

@@ -1,0 +1,137 @@
+package io.murmuration.actor.format;
+
+import io.murmuration.core.model.Ballot;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.OrderId;
+import io.murmuration.core.model.Peer;
+
+/**
+ * The binary form of the vocabulary that messages and stored records share. A change here raises the version of all
+ * users.
+ */
+final class ModelFormat {
+    private ModelFormat() {}
+
+    static void write(BinaryOutput out, EntryId id) {
+        out.number(id.index());
+        out.number(id.term());
+    }
+
+    static EntryId entryId(BinaryInput in) {
+        return new EntryId(in.number(), in.number());
+    }
+
+    static void write(BinaryOutput out, Peer peer) {
+        out.text(peer.node());
+        out.uuid(peer.incarnation());
+    }
+
+    static Peer peer(BinaryInput in) {
+        return new Peer(in.text(), in.uuid());
+    }
+
+    /** Who belongs to a group, without the orders that they have settled. */
+    static void write(BinaryOutput out, Members members) {
+        out.list(members.voters(), ModelFormat::write);
+        out.list(members.outgoing(), ModelFormat::write);
+        out.list(members.learners(), ModelFormat::write);
+    }
+
+    static Members members(BinaryInput in) {
+        return new Members(in.list(ModelFormat::peer), in.list(ModelFormat::peer), in.list(ModelFormat::peer));
+    }
+
+    /** With the orders that they have settled: in logs and snapshots. */
+    static void writeAll(BinaryOutput out, Members members) {
+        write(out, members);
+        out.list(members.orders(), ModelFormat::write);
+    }
+
+    static Members allOfMembers(BinaryInput in) {
+        return new Members(
+                in.list(ModelFormat::peer),
+                in.list(ModelFormat::peer),
+                in.list(ModelFormat::peer),
+                in.list(ModelFormat::orderId));
+    }
+
+    static boolean hasFeatureLevel(Members members) {
+        return members.featureLevel() != FeatureLevel.BASE;
+    }
+
+    /** Appends the feature level if there is one. The enclosing format tells the reader whether it follows. */
+    static void writeWithLevel(BinaryOutput out, Members members) {
+        writeAll(out, members);
+        if (hasFeatureLevel(members)) {
+            out.number(members.featureLevel());
+        }
+        if (members.featureLevel() >= FeatureLevel.LINEAGE) {
+            out.flag(members.deleted());
+        }
+    }
+
+    static Members membersWithLevel(BinaryInput in, boolean levelFollows) {
+        Members members = allOfMembers(in);
+        if (!levelFollows) {
+            return members;
+        }
+        long level = in.number();
+        if (level <= FeatureLevel.BASE || level > FeatureLevel.LATEST) {
+            throw new MalformedException("The group has activated feature level " + level + ", but this build of"
+                    + " Murmuration supports levels up to " + FeatureLevel.LATEST + ". Upgrade this node.");
+        }
+        Members activated = members.withFeatureLevel((int) level);
+        return level >= FeatureLevel.LINEAGE && in.flag() ? activated.asDeleted() : activated;
+    }
+
+    private static void write(BinaryOutput out, OrderId order) {
+        out.uuid(order.life());
+        out.number(order.number());
+    }
+
+    private static OrderId orderId(BinaryInput in) {
+        return new OrderId(in.uuid(), in.number());
+    }
+
+    static void write(BinaryOutput out, Ballot ballot) {
+        out.number(ballot.term());
+        out.optional(ballot.votedFor(), ModelFormat::write);
+    }
+
+    static Ballot ballot(BinaryInput in) {
+        return new Ballot(in.number(), in.optional(ModelFormat::peer));
+    }
+
+    static void write(BinaryOutput out, Encoded encoded) {
+        out.signed(encoded.serializer());
+        out.repeated(encoded.manifest());
+        out.bytes(encoded.bytes());
+    }
+
+    static Encoded encoded(BinaryInput in) {
+        return new Encoded(serializer(in), in.repeated(), in.bytes());
+    }
+
+    /** In the form of {@link Encoded}. */
+    static void write(BinaryOutput out, EncodedState state) {
+        out.signed(state.serializer());
+        out.repeated(state.manifest());
+        out.blocks(state.bytes());
+    }
+
+    static EncodedState encodedState(BinaryInput in) {
+        return new EncodedState(serializer(in), in.repeated(), in.blocks());
+    }
+
+    private static int serializer(BinaryInput in) {
+        long serializer = in.signed();
+        if (serializer != (int) serializer) {
+            throw new MalformedException("The serializer id " + serializer + " is out of range.");
+        }
+        return (int) serializer;
+    }
+}

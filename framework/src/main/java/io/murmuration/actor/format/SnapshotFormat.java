@@ -1,0 +1,140 @@
+package io.murmuration.actor.format;
+
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Snapshot;
+import java.util.UUID;
+
+/**
+ * The binary form of a {@link Snapshot}, on disk and on the wire: its version, then its fields. Whoever changes what is
+ * written raises the version: the golden file fails otherwise.
+ */
+public final class SnapshotFormat {
+    /** Written while the group has activated no feature level. */
+    static final int VERSION = 3;
+
+    /** The members are followed by their feature level. */
+    static final int WITH_LEVEL = 4;
+
+    /** As version 3, but for the leader's clock, which counted as right. */
+    private static final int WITHOUT_CLOCK = 2;
+
+    private SnapshotFormat() {}
+
+    /**
+     * Writes a snapshot.
+     *
+     * @param snapshot the snapshot
+     * @param bytesMax the most bytes that it may have
+     * @return its bytes
+     * @throws Blocks.TooLargeException if it has more
+     */
+    public static Blocks toBlocks(Snapshot snapshot, long bytesMax) {
+        Blocks.Builder blocks = new Blocks.Builder(bytesMax);
+        write(BinaryOutput.into(blocks), snapshot);
+        return blocks.build();
+    }
+
+    /**
+     * Reads a snapshot.
+     *
+     * @param blocks what {@link #toBlocks} returned
+     * @return an equal snapshot
+     * @throws MalformedException if the bytes do not fit
+     */
+    public static Snapshot fromBlocks(Blocks blocks) {
+        return wellFormed(SnapshotFormat::read, new BinaryInput(blocks));
+    }
+
+    /** The model's constructors reject impossible values with exceptions of their own. */
+    private static <T> T wellFormed(Format.Reader<T> reader, BinaryInput in) {
+        try {
+            return reader.read(in);
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new MalformedException("The snapshot holds an impossible value: " + e.getMessage());
+        }
+    }
+
+    private static Snapshot read(BinaryInput in) {
+        int version = version(in);
+        Head head = behindVersion(in);
+        long time = in.signed();
+        Snapshot snapshot = new Snapshot(
+                head.group(),
+                head.last(),
+                head.members(),
+                time,
+                in.signed(),
+                version == WITHOUT_CLOCK ? time : in.signed(),
+                in.fixed(),
+                in.fixed(),
+                in.list(SnapshotFormat::session),
+                in.list(SnapshotFormat::gone),
+                ModelFormat.encodedState(in));
+        in.end();
+        return snapshot;
+    }
+
+    /** The group, last entry and configuration with which a stored snapshot begins. */
+    public record Head(UUID group, EntryId last, Members members) {}
+
+    /** What the bytes of a snapshot begin with. */
+    public static Head head(BinaryInput in) {
+        int unused = version(in);
+        return wellFormed(SnapshotFormat::behindVersion, in);
+    }
+
+    private static int version(BinaryInput in) {
+        int version = in.readVersion();
+        if (version < WITHOUT_CLOCK || version > WITH_LEVEL) {
+            throw new MalformedException("The snapshot has version " + version + ", and this is read here: "
+                    + WITH_LEVEL + ". Another version of Murmuration wrote it; run the same version on all nodes.");
+        }
+        return version;
+    }
+
+    private static Head behindVersion(BinaryInput in) {
+        return new Head(
+                in.uuid(), ModelFormat.entryId(in), ModelFormat.membersWithLevel(in, in.version() >= WITH_LEVEL));
+    }
+
+    private static void write(BinaryOutput out, Snapshot snapshot) {
+        out.octet(ModelFormat.hasFeatureLevel(snapshot.members()) ? WITH_LEVEL : VERSION);
+        out.uuid(snapshot.group());
+        ModelFormat.write(out, snapshot.last());
+        ModelFormat.writeWithLevel(out, snapshot.members());
+        out.signed(snapshot.timeMillis());
+        out.signed(snapshot.elapsedMillis());
+        out.signed(snapshot.clockMillis());
+        out.fixed(snapshot.shape());
+        out.fixed(snapshot.chain());
+        out.list(snapshot.sessions(), SnapshotFormat::write);
+        out.list(snapshot.gone(), SnapshotFormat::write);
+        ModelFormat.write(out, snapshot.state());
+    }
+
+    private static void write(BinaryOutput out, Snapshot.Session session) {
+        out.number(session.session());
+        out.uuid(session.life());
+        out.repeated(session.node());
+        out.number(session.lowest());
+        out.signed(session.usedMillis());
+        out.list(session.outcomes(), ClientFormats::write);
+    }
+
+    private static Snapshot.Session session(BinaryInput in) {
+        return new Snapshot.Session(
+                in.number(), in.uuid(), in.repeated(), in.number(), in.signed(), in.list(ClientFormats::outcome));
+    }
+
+    private static void write(BinaryOutput out, Snapshot.Gone gone) {
+        out.number(gone.session());
+        out.uuid(gone.life());
+        out.repeated(gone.node());
+    }
+
+    private static Snapshot.Gone gone(BinaryInput in) {
+        return new Snapshot.Gone(in.number(), in.uuid(), in.repeated());
+    }
+}

@@ -1,0 +1,33 @@
+package io.murmuration.actor.gateway;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * How the deletion of its group reaches the callers of a replica. Thread-safe.
+ *
+ * @param committed completed before requests fail because of the deletion
+ * @param erased completed when this node's data is gone, or with the reason why some remains
+ * @param ended completed likewise, once the group has stopped on this node and its name is free
+ */
+public record DeletionProgress(
+        CompletableFuture<Void> committed, CompletableFuture<Void> erased, CompletableFuture<Void> ended) {
+
+    public DeletionProgress() {
+        this(new CompletableFuture<>(), new CompletableFuture<>(), new CompletableFuture<>());
+    }
+
+    public static String sentence(String group) {
+        return "The group " + group + " was deleted. To use its name again, call Murmuration.create on its nodes.";
+    }
+
+    /** The group has stopped on this node. */
+    public void end() {
+        var unused = erased.whenComplete((done, failure) -> {
+            if (failure == null) {
+                ended.complete(null);
+            } else {
+                ended.completeExceptionally(failure);
+            }
+        });
+    }
+}

@@ -1,0 +1,84 @@
+package io.murmuration.actor.gateway;
+
+import io.murmuration.DeclinedException;
+import io.murmuration.GroupSettings;
+import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Order;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of {@link io.murmuration.Replica#deleteGroup}. Its result comes from this node's replica, not the leader.
+ */
+final class DeletionRequest {
+
+    private static final long POLL_MILLIS = 50;
+
+    private final GatewayHandle handle;
+    private final BiFunction<Order, Duration, CompletionStage<?>> orders;
+    private final Executor callers;
+    private final long deadline;
+    private final long activatedBy;
+    private final CompletableFuture<Void> result = new CompletableFuture<>();
+
+    private DeletionRequest(
+            GatewayHandle handle,
+            BiFunction<Order, Duration, CompletionStage<?>> orders,
+            Executor callers,
+            Duration timeout,
+            Duration patience) {
+        this.handle = handle;
+        this.orders = orders;
+        this.callers = callers;
+        long now = System.nanoTime();
+        this.deadline = now + TimeUnit.NANOSECONDS.convert(timeout);
+        this.activatedBy =
+                now + Math.min(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS.convert(patience));
+    }
+
+    static CompletionStage<Void> submit(
+            GatewayHandle handle,
+            GroupSettings settings,
+            BiFunction<Order, Duration, CompletionStage<?>> orders,
+            Executor callers,
+            Duration timeout) {
+        Duration patience = settings.featureLevelMax() < FeatureLevel.LINEAGE ? Duration.ZERO : settings.askTimeout();
+        DeletionRequest request = new DeletionRequest(handle, orders, callers, timeout, patience);
+        var unused = handle.deletion().ended().whenCompleteAsync((done, failure) -> request.end(failure), callers);
+        request.sendWhenActive();
+        return request.result.minimalCompletionStage();
+    }
+
+    /** A leader of an older build cannot read the request. A new group needs a moment to activate the level. */
+    private void sendWhenActive() {
+        long now = System.nanoTime();
+        if (handle.deletion().committed().isDone()) {
+            return;
+        }
+        if (handle.featureLevel().getAsInt() >= FeatureLevel.LINEAGE) {
+            var unused = orders.apply(new Order.DeleteGroup(), Duration.ofNanos(Math.max(1, deadline - now)))
+                    .whenComplete((never, failure) -> {
+                        if (!handle.deletion().committed().isDone()) {
+                            end(failure);
+                        }
+                    });
+        } else if (Deadline.due(activatedBy, now)) {
+            end(new DeclinedException("A group can be deleted once feature level " + FeatureLevel.LINEAGE
+                    + " is active, and this replica does not know it to be."
+                    + " See explain() on this node and on the leader."));
+        } else {
+            CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, callers)
+                    .execute(this::sendWhenActive);
+        }
+    }
+
+    private void end(@Nullable Throwable failure) {
+        var unused = failure == null ? result.complete(null) : result.completeExceptionally(failure);
+    }
+}

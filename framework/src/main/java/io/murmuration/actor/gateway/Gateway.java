@@ -1,0 +1,478 @@
+package io.murmuration.actor.gateway;
+
+import io.murmuration.GroupSettings;
+import io.murmuration.MembersView;
+import io.murmuration.NotAppliedException;
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.GatewayMessage.Asked;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.MachineActivity;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StatusReplies;
+import io.murmuration.actor.WatchMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.actor.dispatch.CompletionDispatcher;
+import io.murmuration.actor.dispatch.FatalErrorGuard;
+import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.actor.status.StatusActor;
+import io.murmuration.actor.transport.ChunkSize;
+import io.murmuration.actor.transport.OutboundRoutes;
+import io.murmuration.actor.watch.Subscriptions;
+import io.murmuration.core.client.Client;
+import io.murmuration.core.client.ClientSettings;
+import io.murmuration.core.client.Effect;
+import io.murmuration.core.client.Failure;
+import io.murmuration.core.client.Request;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Peer;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way of all commands and reads of one group on this node: performs what {@link Client} decides. It outlives the
+ * replica and is not restarted: each of its lives has sessions of its own. Callers' stages are completed by
+ * {@link CompletionDispatcher}.
+ */
+public final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.Port {
+    /** What has been asked is to be sent. */
+    private record Flush() implements GatewayMessage {}
+
+    /** The time that the core asked to be woken at has come. */
+    private record Wake() implements GatewayMessage {}
+
+    /** The Machine has carried out these reads. */
+    private record ReadsDone(long handedOver, List<Long> numbers) implements GatewayMessage {}
+
+    /** A query of another node has been decoded. */
+    private record Decoded(GatewayMessage.Read read, Consumer<String> delayed) implements GatewayMessage {}
+
+    /** It is time to tell other nodes why their queries are slow. */
+    private record ReportDelays() implements GatewayMessage {}
+
+    /** Pekko's scheduler takes no delay above 248 days, and waking early does no harm. */
+    private static final long WAIT_MAX_NANOS = 3_600_000_000_000L;
+
+    private final String group;
+    private final String node;
+    private final GroupSettings settings;
+    private final ResultTranslator replies;
+    private final OutboundRoutes routes;
+    private final @Nullable RemoteQueryHandler desk;
+    private final ActorRef<GroupMessage> parent;
+    private final TimerScheduler<GatewayMessage> timers;
+    private final Client client;
+    private final CompletionDispatcher completions;
+    private final Subscriptions subscriptions = new Subscriptions();
+
+    private final Long2ObjectHashMap<PendingResult> commands = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<PendingRead> reads = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<PendingResult> queries = new Long2ObjectHashMap<>();
+    private final CompletableFuture<String> stopped;
+    private long lastNumber;
+    private long wakeSetTo = Long.MAX_VALUE;
+
+    private @Nullable UUID id;
+    private @Nullable ReplicaRefs replica;
+    private MachineActivity activity = new MachineActivity(System::nanoTime);
+    private boolean leads;
+    private boolean reportsDelays;
+    private String role = "recovering";
+    private String why = "The replica is being started.";
+    /** Why the replica has stopped, until a command is answered: it may have been started anew, and stop again. */
+    private String trouble = "";
+
+    private String stopping = "The Gateway has been stopped.";
+
+    private Gateway(
+            ActorContext<GatewayMessage> context,
+            TimerScheduler<GatewayMessage> timers,
+            String group,
+            GroupSettings settings,
+            Codec codec,
+            OutboundRoutes routes,
+            ActorRef<GroupMessage> parent,
+            @Nullable QueryEvaluator answering,
+            CompletableFuture<String> stopped) {
+        super(context);
+        this.stopped = stopped;
+        this.parent = parent;
+        this.timers = timers;
+        this.group = group;
+        this.node = settings.node();
+        this.settings = settings;
+        this.replies = new ResultTranslator(group, codec);
+        this.routes = routes;
+        this.desk = answering == null
+                ? null
+                : new RemoteQueryHandler(
+                        node,
+                        answering,
+                        codec,
+                        routes,
+                        ChunkSize.ordinary(context.getSystem().settings().config()));
+        this.completions = new CompletionDispatcher(CompletionDispatcher.threads(context.getSystem()));
+        ClientSettings known = new ClientSettings(
+                group, node, settings.founders(), settings.electionTimeout(), settings.gatewayBytesMax());
+        this.client = new Client(known.among(BusyGroups.of(context.getSystem())), new SecureRandom());
+        client.recovering(answering != null);
+    }
+
+    /**
+     * A Gateway that knows nothing of its group yet.
+     *
+     * @param group the group's name
+     * @param settings the group's settings
+     * @param codec decodes replies
+     * @param routes how other nodes are reached
+     * @param parent the GroupActor
+     * @param answering how queries of other nodes are answered, or null on a node without a replica
+     * @param stopped completed as {@link GatewayHandle#stopped} says
+     * @return one behaviour for the life of the node
+     */
+    public static Behavior<GatewayMessage> create(
+            String group,
+            GroupSettings settings,
+            Codec codec,
+            OutboundRoutes routes,
+            ActorRef<GroupMessage> parent,
+            @Nullable QueryEvaluator answering,
+            CompletableFuture<String> stopped) {
+        return FatalErrorGuard.of(Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new Gateway(context, timers, group, settings, codec, routes, parent, answering, stopped))));
+    }
+
+    // ---- messages
+
+    @Override
+    public Receive<GatewayMessage> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(GatewayMessage.Mail.class, this::onMail)
+                .onMessage(Wire.class, this::onWire)
+                .onMessage(Flush.class, flush -> perform(client.flush(System.nanoTime())))
+                .onMessage(ReadsDone.class, this::onReadsDone)
+                .onMessage(Decoded.class, this::onDecoded)
+                .onMessage(ReportDelays.class, this::onReportDelays)
+                .onMessage(
+                        GatewayMessage.AskThese.class,
+                        these -> perform(client.members(these.nodes(), System.nanoTime())))
+                .onMessage(Wake.class, this::onWake)
+                .onMessage(ElectionMessage.Gone.class, gone -> perform(client.gone(gone.node(), System.nanoTime())))
+                .onMessage(GatewayMessage.LeaderIs.class, this::onLeaderIs)
+                .onMessage(WatchMessage.class, subscriptions::on)
+                .onMessage(GatewayMessage.ReplicaUp.class, this::onReplicaUp)
+                .onMessage(GatewayMessage.GroupIs.class, this::onGroupIs)
+                .onMessage(
+                        GatewayMessage.MembersAre.class,
+                        are -> perform(client.membersAre(are.members(), System.nanoTime())))
+                .onMessage(GatewayMessage.ReplicaDown.class, this::onReplicaDown)
+                .onMessage(GatewayMessage.AskStatus.class, this::onAskStatus)
+                .onMessage(GatewayMessage.RequestSnapshot.class, this::onRequestSnapshot)
+                .onMessage(GatewayMessage.Reseed.class, this::onReseed)
+                .onMessage(GatewayMessage.Close.class, this::onClose)
+                .onSignal(PostStop.class, signal -> onStop())
+                .build();
+    }
+
+    private Behavior<GatewayMessage> onMail(GatewayMessage.Mail mail) {
+        long now = System.nanoTime();
+        mail.inbox().read(asked -> take(asked, now));
+        return perform(List.of());
+    }
+
+    private void take(Asked asked, long now) {
+        Request request = new Request(++lastNumber, asked.askedAt(), asked.deadline());
+        List<Effect> effects;
+        if (asked instanceof GatewayMessage.Ask ask) {
+            commands.put(request.number(), ask.outcome());
+            effects = client.ask(request, ask.command(), now);
+        } else if (asked instanceof GatewayMessage.Read read) {
+            reads.put(request.number(), new PendingRead(read, null));
+            effects = read.local() ? client.readLocal(request, now) : client.read(request, now);
+        } else if (asked instanceof GatewayMessage.Query query) {
+            queries.put(request.number(), query.outcome());
+            effects = client.query(request, query.query(), now);
+        } else {
+            commands.put(request.number(), asked.outcome());
+            effects = client.order(request, ((GatewayMessage.Orders) asked).order(), now);
+        }
+        effects.forEach(effect -> effect.to(this));
+    }
+
+    private Behavior<GatewayMessage> onReadsDone(ReadsDone done) {
+        done.numbers().forEach(reads::remove);
+        return perform(client.readsDone(done.handedOver()));
+    }
+
+    /** A query has no effect, so that one of an unknown group may be refused, and the asker need not wait. */
+    private void serve(Wire wire, ClientRpc.Query query) {
+        UUID known = id;
+        if (desk == null || replica == null || known == null) {
+            RemoteQueryHandler.refuse(node, routes, wire, query, why);
+        } else {
+            ActorRef<GatewayMessage> self = getContext().getSelf();
+            desk.serve(
+                    known,
+                    wire.from().node(),
+                    query,
+                    completions::run,
+                    (read, delayed) -> self.tell(new Decoded(read, delayed)));
+        }
+    }
+
+    private Behavior<GatewayMessage> onDecoded(Decoded query) {
+        Request request =
+                new Request(++lastNumber, query.read().askedAt(), query.read().deadline());
+        reads.put(request.number(), new PendingRead(query.read(), query.delayed()));
+        reportDelaysLater();
+        return perform(client.read(request, System.nanoTime()));
+    }
+
+    private void reportDelaysLater() {
+        if (!reportsDelays) {
+            reportsDelays = true;
+            timers.startSingleTimer(
+                    new ReportDelays(), settings.electionTimeout().dividedBy(10));
+        }
+    }
+
+    private Behavior<GatewayMessage> onReportDelays(ReportDelays due) {
+        reportsDelays = false;
+        long now = System.nanoTime();
+        for (PendingRead read : reads.values()) {
+            if (replica == null || read.reportDelay(group, activity, leads, now)) {
+                reportDelaysLater();
+            }
+        }
+        return this;
+    }
+
+    private Behavior<GatewayMessage> onWire(Wire wire) {
+        if (wire.body() instanceof ClientRpc.IsAt place) {
+            routes.told(wire.from().node(), place.address());
+            return this;
+        }
+        if (wire.body() instanceof ClientRpc.Query query && (id == null || id.equals(wire.group()))) {
+            serve(wire, query);
+            return perform(List.of());
+        }
+        if (id == null || !id.equals(wire.group()) || !(wire.body() instanceof ClientRpc answer)) {
+            getContext().getLog().debug("[{}/{}] dropped (not of this group) from={}", group, node, wire.from());
+            return this;
+        }
+        return perform(client.received(wire.from().node(), answer, System.nanoTime()));
+    }
+
+    private Behavior<GatewayMessage> onWake(Wake wake) {
+        wakeSetTo = Long.MAX_VALUE;
+        return perform(client.wake(System.nanoTime()));
+    }
+
+    /** The last word of an Election may come when its replica has been stopped, and nobody would take it back. */
+    private Behavior<GatewayMessage> onLeaderIs(GatewayMessage.LeaderIs news) {
+        if (replica == null) {
+            return this;
+        }
+        leads = node.equals(news.leader());
+        subscriptions.leaderIs(news.term(), news.leader());
+        return perform(client.leaderIs(news.term(), news.leader(), System.nanoTime()));
+    }
+
+    private Behavior<GatewayMessage> onReplicaUp(GatewayMessage.ReplicaUp up) {
+        boolean another = id != null && !id.equals(up.group());
+        id = up.group();
+        replica = up.refs();
+        activity = up.activity();
+        leads = false;
+        subscriptions.up(up.refs().machine());
+        return perform(client.up(another, System.nanoTime()));
+    }
+
+    private Behavior<GatewayMessage> onGroupIs(GatewayMessage.GroupIs known) {
+        boolean another = id != null && !id.equals(known.group());
+        id = known.group();
+        return perform(client.known(another, System.nanoTime()));
+    }
+
+    private Behavior<GatewayMessage> onReplicaDown(GatewayMessage.ReplicaDown down) {
+        replica = null;
+        role = down.role();
+        why = down.why();
+        trouble = role.equals("stopped") ? why : trouble;
+        subscriptions.down();
+        client.recovering(role.equals("recovering"));
+        return perform(client.down(down.why(), System.nanoTime()));
+    }
+
+    private Behavior<GatewayMessage> onAskStatus(GatewayMessage.AskStatus ask) {
+        if (replica == null || id == null) {
+            StatusReplies parts = StatusReplies.down(group, id, settings, role, why, settings.founders());
+            ask.parts().complete(parts);
+        } else {
+            StatusReplies parts = StatusReplies.running(group, id, settings, trouble, client.view(System.nanoTime()));
+            StatusActor.spawn(getContext(), parts, replica, ask.parts());
+        }
+        return this;
+    }
+
+    private Behavior<GatewayMessage> onRequestSnapshot(GatewayMessage.RequestSnapshot request) {
+        if (replica != null) {
+            replica.snapshots().tell(new SnapshotsMessage.Requested());
+        }
+        return this;
+    }
+
+    private Behavior<GatewayMessage> onReseed(GatewayMessage.Reseed reseed) {
+        parent.tell(new GroupMessage.Reseed());
+        return this;
+    }
+
+    private Behavior<GatewayMessage> onClose(GatewayMessage.Close close) {
+        stopping = close.why();
+        subscriptions.close(close.why());
+        // What is open fails when it has stopped.
+        return close.ends() ? Behaviors.stopped() : perform(client.close(close.why(), System.nanoTime()));
+    }
+
+    private Behavior<GatewayMessage> onStop() {
+        client.close(stopping, System.nanoTime()).forEach(effect -> effect.to(this));
+        // Left over only if this actor failed between a decision and its effect: what was decided then is not known
+        // here.
+        commands.values().forEach(open -> completions.decided(open, replies::interrupted));
+        reads.values()
+                .forEach(open -> completions.decided(
+                        open.outcome(), caller -> caller.fail(new NotAppliedException.Closed(stopping))));
+        queries.values()
+                .forEach(open ->
+                        completions.decided(open, caller -> caller.fail(new NotAppliedException.Closed(stopping))));
+        completions.tell();
+        stopped.complete(stopping);
+        return this;
+    }
+
+    // ---- effects
+
+    private Behavior<GatewayMessage> perform(List<Effect> effects) {
+        for (Effect effect : effects) {
+            effect.to(this);
+        }
+        completions.tell();
+        // The one timer is moved only if it would ring too late: ringing early is cheaper than being moved at each
+        // command.
+        long at = client.wakeAt();
+        if (at != Long.MAX_VALUE && (wakeSetTo == Long.MAX_VALUE || at - wakeSetTo < 0)) {
+            long now = System.nanoTime();
+            long wait = Math.min(Math.max(0, at - now), WAIT_MAX_NANOS);
+            wakeSetTo = now + wait;
+            timers.startSingleTimer(new Wake(), Duration.ofNanos(wait));
+        }
+        return this;
+    }
+
+    @Override
+    public void send(Effect.Send send) {
+        Wire wire = new Wire(id, new Peer(node, send.rpc().life()), send.rpc());
+        if (replica != null && send.node().equals(node)) {
+            replica.log().tell(wire);
+        } else {
+            routes.log(send.node()).tell(wire);
+        }
+    }
+
+    @Override
+    public void answer(Effect.Answer answer) {
+        trouble = "";
+        completions.decided(commands.remove(answer.number()), caller -> replies.command(answer, caller));
+    }
+
+    @Override
+    public void sendQuery(Effect.SendQuery send) {
+        routes.gateway(send.node()).tell(new Wire(id, new Peer(node, send.rpc().life()), send.rpc()));
+    }
+
+    @Override
+    public void queryAnswer(Effect.QueryAnswer answer) {
+        completions.decided(queries.remove(answer.number()), caller -> replies.query(answer, caller));
+    }
+
+    @Override
+    public void settled(Effect.Settled settled) {
+        completions.decided(
+                commands.remove(settled.number()), operator -> operator.complete(MembersView.of(settled.members())));
+    }
+
+    @Override
+    public void fail(Effect.Fail fail) {
+        PendingRead read = reads.remove(fail.number());
+        RuntimeException exception = ResultTranslator.exception(read == null ? fail : withCause(fail, read), trouble);
+        completions.decided(commands.remove(fail.number()), caller -> caller.fail(exception));
+        completions.decided(queries.remove(fail.number()), caller -> caller.fail(exception));
+        completions.decided(read == null ? null : read.outcome(), caller -> caller.fail(exception));
+    }
+
+    /** The core knows that a read was late, but not what the Machine did meanwhile. */
+    private Effect.Fail withCause(Effect.Fail fail, PendingRead read) {
+        if (replica == null || fail.failure() == Failure.OVERLOADED || !read.isOverdue(System.nanoTime())) {
+            return fail;
+        }
+        String cause = read.whyLate(group, activity, leads, fail.sentence());
+        return new Effect.Fail(fail.number(), fail.failure(), cause, fail.retryAfter());
+    }
+
+    @Override
+    public void query(Effect.Query query) {
+        if (replica == null) {
+            return;
+        }
+        MachineActivity machine = activity;
+        MachineActivity.Sample handedOver = machine.sample();
+        List<PendingRead> asked = new ArrayList<>(query.numbers().size());
+        for (long number : query.numbers()) {
+            PendingRead read = reads.get(number);
+            if (read != null) {
+                read.handOver(query.index(), handedOver);
+                asked.add(read);
+            }
+        }
+        ReadsDone done = new ReadsDone(query.handedOver(), query.numbers());
+        CompletionDispatcher readers = completions.forAnotherThread();
+        replica.machine().tell(new MachineMessage.Read(query.index(), (state, applied) -> {
+            MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
+            try {
+                asked.forEach(read -> read.carryOut(state, applied, readers));
+            } finally {
+                machine.begin(interrupted);
+                readers.tell();
+            }
+            getContext().getSelf().tell(done);
+        }));
+    }
+
+    @Override
+    public void flushSoon(Effect.FlushSoon flush) {
+        getContext().getSelf().tell(new Flush());
+    }
+
+    @Override
+    public void report(Effect.Report report) {
+        getContext().getLog().info("[{}/{}] {}", group, node, report.sentence());
+    }
+}

@@ -1,0 +1,46 @@
+package io.murmuration.actor.gateway;
+
+import io.murmuration.GroupClient;
+import io.murmuration.GroupSettings;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/** The face of a {@link Gateway} on a node without a replica. Thread-safe. */
+public final class GatewayClient implements GroupClient {
+    private final String group;
+    private final RequestSubmitter submitter;
+    private final GroupSettings settings;
+
+    public GatewayClient(String group, RequestSubmitter submitter, GroupSettings settings) {
+        this.group = group;
+        this.submitter = submitter;
+        this.settings = settings;
+    }
+
+    @Override
+    public String group() {
+        return group;
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(Command<R> command) {
+        return ask(command, settings.askTimeout());
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
+        return submitter.ask(command, timeout);
+    }
+
+    @Override
+    public <R> CompletionStage<R> query(Query<R> query) {
+        return query(query, settings.askTimeout());
+    }
+
+    @Override
+    public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
+        return submitter.query(query, timeout);
+    }
+}

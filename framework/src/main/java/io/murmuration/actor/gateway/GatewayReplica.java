@@ -1,0 +1,260 @@
+package io.murmuration.actor.gateway;
+
+import io.murmuration.Explanation;
+import io.murmuration.GroupChange;
+import io.murmuration.GroupSettings;
+import io.murmuration.Indexed;
+import io.murmuration.MembersView;
+import io.murmuration.Membership;
+import io.murmuration.NotAppliedException;
+import io.murmuration.Replica;
+import io.murmuration.Status;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.StatusReplies;
+import io.murmuration.actor.dispatch.CompletionDispatcher;
+import io.murmuration.actor.status.Explainer;
+import io.murmuration.actor.watch.WatchStreams;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Order;
+import io.murmuration.machine.Changed;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.stream.javadsl.Source;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The face of a {@link Gateway} on a node with a replica. Thread-safe.
+ *
+ * @param <S> the type of the state
+ */
+public final class GatewayReplica<S> implements Replica<S> {
+    private static final Logger LOG = LoggerFactory.getLogger(GatewayReplica.class);
+
+    /** Not the JDK's timer of all futures, which runs the application's continuations and may be blocked by one. */
+    private static final ScheduledExecutorService TIMER = timer();
+
+    private final String group;
+    private final ActorRef<GatewayMessage> gateway;
+    private final QueryEvaluator answering;
+    private final RequestSubmitter submitter;
+    private final GatewayHandle handle;
+    private final GroupSettings settings;
+    private final WatchStreams<S> streams;
+    private final Executor elsewhere;
+    private final Codec codec;
+    private final AtomicBoolean warnedOfSharing = new AtomicBoolean();
+
+    public GatewayReplica(
+            String group,
+            GatewayHandle handle,
+            StateMachine<S> machine,
+            Codec codec,
+            GroupSettings settings,
+            Executor elsewhere) {
+        this.group = group;
+        this.gateway = handle.gateway();
+        this.handle = handle;
+        this.answering = new QueryEvaluator(group, machine);
+        this.submitter = new RequestSubmitter(group, handle, machine.commands(), codec, settings, elsewhere);
+        this.settings = settings;
+        this.elsewhere = elsewhere;
+        this.codec = codec;
+        this.streams = new WatchStreams<>(group, gateway, settings.watchBytesMax());
+        handle.stopped().thenAccept(streams::stop);
+    }
+
+    private static ScheduledExecutorService timer() {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "murmuration-status-timeout");
+            thread.setDaemon(true);
+            return thread;
+        });
+        timer.setRemoveOnCancelPolicy(true);
+        timer.setKeepAliveTime(1, TimeUnit.MINUTES);
+        timer.allowCoreThreadTimeOut(true);
+        return timer;
+    }
+
+    @Override
+    public String group() {
+        return group;
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(Command<R> command) {
+        return ask(command, settings.askTimeout());
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
+        return submitter.ask(command, timeout);
+    }
+
+    @Override
+    public <R> CompletionStage<R> query(Query<R> query) {
+        return query(query, settings.askTimeout());
+    }
+
+    @Override
+    public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
+        RequestSubmitter.require(query != null, "The query is null; ask with a value.");
+        if (!answering.takes(query)) {
+            return RequestSubmitter.refused(new NotAppliedException.Unsupported(answering.unknown(query)));
+        }
+        return submitter.call(
+                timeout,
+                call -> new GatewayMessage.Read(
+                        (state, index) -> unshared(answering.answer(state, index, query)),
+                        false,
+                        call.askedAt(),
+                        call.deadline(),
+                        call.outcome()));
+    }
+
+    /** The reply belongs to the caller, as it does on any other node, so a mutable one is copied. */
+    private Object unshared(Object reply) {
+        try {
+            return codec.isShareable(reply) ? reply : codec.copy(reply);
+        } catch (Codec.CodecException uncopyable) {
+            if (!warnedOfSharing.getAndSet(true)) {
+                LOG.warn(
+                        "[{}/{}] hands out a query reply that may be part of the state, so callers must"
+                                + " not modify it ({})",
+                        group,
+                        settings.node(),
+                        uncopyable.getMessage());
+            }
+            return reply;
+        }
+    }
+
+    @Override
+    public <T> CompletionStage<T> read(Function<? super S, ? extends T> query) {
+        RequestSubmitter.require(query != null, "The query is null; read with a function of the state.");
+        return read((state, index) -> query.apply(state), settings.askTimeout(), false);
+    }
+
+    @Override
+    public <T> CompletionStage<Indexed<T>> readIndexed(Function<? super S, ? extends T> query, Duration timeout) {
+        RequestSubmitter.require(query != null, "The query is null; read with a function of the state.");
+        return read((state, index) -> new Indexed<T>(index, query.apply(state)), timeout, false);
+    }
+
+    @Override
+    public <T> CompletionStage<Indexed<T>> readLocal(Function<? super S, ? extends T> query) {
+        RequestSubmitter.require(query != null, "The query is null; read with a function of the state.");
+        return read((state, index) -> new Indexed<T>(index, query.apply(state)), settings.askTimeout(), true);
+    }
+
+    @SuppressWarnings(
+            "unchecked") // the Machine of this group holds states of the machine that this replica was made with
+    private <T> CompletionStage<T> read(BiFunction<S, Long, ? extends T> query, Duration timeout, boolean local) {
+        BiFunction<Object, Long, Object> untyped = (BiFunction<Object, Long, Object>) (BiFunction<?, Long, ?>) query;
+        return submitter.call(
+                timeout,
+                call -> new GatewayMessage.Read(untyped, local, call.askedAt(), call.deadline(), call.outcome()));
+    }
+
+    @Override
+    public Source<Changed, NotUsed> watch() {
+        return streams.changes();
+    }
+
+    @Override
+    public Source<Changed, NotUsed> watch(long fromIndex) {
+        return streams.changes(fromIndex);
+    }
+
+    @Override
+    public Source<Indexed<S>, NotUsed> watchStates() {
+        return streams.states();
+    }
+
+    @Override
+    public Source<GroupChange, NotUsed> watchGroup() {
+        return streams.group();
+    }
+
+    @Override
+    public void requestSnapshot() {
+        gateway.tell(new GatewayMessage.RequestSnapshot());
+    }
+
+    @Override
+    public void reseed() {
+        gateway.tell(new GatewayMessage.Reseed());
+    }
+
+    @Override
+    public Membership members() {
+        return new GatewayMembership(this::order);
+    }
+
+    @Override
+    public CompletionStage<MembersView> transferLeadership(String node) {
+        return transferLeadership(node, settings.askTimeout());
+    }
+
+    @Override
+    public CompletionStage<MembersView> transferLeadership(String node, Duration timeout) {
+        RequestSubmitter.require(node != null && !node.isBlank(), "Leadership is handed over to a node by its name.");
+        return order(new Order.HandOver(node), timeout);
+    }
+
+    @Override
+    public CompletionStage<Void> deleteGroup(Duration timeout) {
+        RequestSubmitter.require(
+                timeout != null && !timeout.isNegative() && !timeout.isZero(), "The timeout must be positive.");
+        return DeletionRequest.submit(handle, settings, this::order, CompletionDispatcher.orInline(elsewhere), timeout);
+    }
+
+    private CompletionStage<MembersView> order(Order order, Duration timeout) {
+        return submitter.call(
+                timeout, call -> new GatewayMessage.Orders(order, call.askedAt(), call.deadline(), call.outcome()));
+    }
+
+    @Override
+    public CompletionStage<Status> status() {
+        return said(StatusReplies::status);
+    }
+
+    @Override
+    public CompletionStage<Explanation> explain() {
+        return said(Explainer::explain);
+    }
+
+    /** What callers do with it holds up neither an actor nor the timer. */
+    private <T> CompletionStage<T> said(Function<StatusReplies, T> words) {
+        return parts().thenApplyAsync(words, CompletionDispatcher.orInline(elsewhere));
+    }
+
+    private CompletionStage<StatusReplies> parts() {
+        CompletableFuture<StatusReplies> parts = new CompletableFuture<>();
+        String why = submitter.stopped();
+        if (why == null) {
+            gateway.tell(new GatewayMessage.AskStatus(parts));
+        } else {
+            parts.complete(StatusReplies.down(group, null, settings, "stopped", why, List.of()));
+        }
+        StatusReplies silent =
+                StatusReplies.down(group, null, settings, "stalled", "This node's Gateway does not answer.", List.of());
+        Future<?> timeout = TIMER.schedule(() -> parts.complete(silent), 2, TimeUnit.SECONDS);
+        return parts.whenComplete((answer, never) -> timeout.cancel(false));
+    }
+}

@@ -1,0 +1,172 @@
+package io.murmuration.actor.gateway;
+
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.MachineActivity;
+import io.murmuration.actor.MachineActivity.Kind;
+import io.murmuration.actor.MachineActivity.Sample;
+import io.murmuration.actor.dispatch.CompletionDispatcher;
+import io.murmuration.actor.dispatch.PendingResult;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A read that a Gateway has not answered yet, and what it has been waiting for. Mutable; used by that Gateway. */
+final class PendingRead {
+    private final GatewayMessage.Read read;
+
+    /** Set on the Machine's thread. */
+    private volatile boolean running;
+
+    /** The Machine's activity when the read was handed to it; null until the leader has confirmed the read. */
+    private @Nullable Sample handedOver;
+
+    private long index;
+
+    /** Sends the reason for a delay to the node that asked; null for a local caller, and once it has been sent. */
+    private @Nullable Consumer<String> remoteCaller;
+
+    PendingRead(GatewayMessage.Read read, @Nullable Consumer<String> remoteCaller) {
+        this.read = read;
+        this.remoteCaller = remoteCaller;
+    }
+
+    PendingResult outcome() {
+        return read.outcome();
+    }
+
+    boolean isOverdue(long now) {
+        return now - read.deadline() >= 0;
+    }
+
+    /** The Machine is to carry the read out once it has applied this index. */
+    void handOver(long requiredIndex, Sample activity) {
+        index = requiredIndex;
+        handedOver = activity;
+    }
+
+    /** On the Machine's thread. */
+    void carryOut(Object state, long applied, CompletionDispatcher completions) {
+        running = true;
+        read.carryOut(state, applied, completions);
+    }
+
+    /**
+     * Tells a remote caller why its query is slow once half of its time has passed. A message sent at the deadline
+     * would arrive after the caller has given up.
+     *
+     * @return whether it may still have to be told later
+     */
+    boolean reportDelay(String group, MachineActivity activity, boolean leads, long now) {
+        Consumer<String> caller = remoteCaller;
+        if (caller == null) {
+            return false;
+        }
+        if (handedOver == null || now - read.askedAt() < read.deadline() - now) {
+            return true;
+        }
+        remoteCaller = null;
+        caller.accept(whyLate(group, activity, leads, ""));
+        return false;
+    }
+
+    /**
+     * Names what took the largest part of the read's time.
+     *
+     * @param group the group's name
+     * @param activity that of the Machine that runs now
+     * @param leads whether this node is the leader
+     * @param unconfirmed the message for a read that no leader has confirmed
+     */
+    String whyLate(String group, MachineActivity activity, boolean leads, String unconfirmed) {
+        Sample now = activity.sample();
+        long waited = now.takenAt - read.askedAt();
+        Sample then = handedOver;
+        if (then == null) {
+            return unconfirmed + stall(activity, waited);
+        }
+        Kind longest = Stream.of(Kind.values())
+                .max(Comparator.comparingLong(kind -> now.nanosSince(then, kind)))
+                .orElseThrow();
+        long spent = now.nanosSince(then, longest);
+        long confirming = read.local() ? 0 : then.takenAt - read.askedAt();
+        String cause = confirming > spent
+                ? format(
+                        "the leader took %,d ms to confirm it. Retry; if this recurs, check the network and the"
+                                + " replica's status for elections.",
+                        millis(confirming))
+                : cause(longest, millis(spent), now, leads);
+        return format("A read of group %s was not answered within %,d ms: %s", group, millis(waited), cause);
+    }
+
+    private String cause(Kind kind, long millis, Sample now, boolean leads) {
+        return switch (kind) {
+            case READING ->
+                running
+                        ? format(
+                                "its own function is still running, and read functions and queries have occupied the"
+                                        + " state machine for %,d ms. Make them faster, or allow more time.",
+                                millis)
+                        : format(
+                                "it waited %,d ms behind other read functions or queries on this node, which run"
+                                        + " one at a time. Move slow work out of them, or read on another node.",
+                                millis);
+            case FOLDING ->
+                format(
+                        "it waited %,d ms while this node folded earlier commands. Make slow folds faster, send fewer"
+                                + " commands, or allow more time.",
+                        millis);
+            case WATCHING ->
+                format(
+                        "it waited %,d ms while this node decoded commands for watchers. Make their deserialization"
+                                + " faster, or read on another node.",
+                        millis);
+            case WITHOUT_STATE ->
+                "this node has no state yet and waits for a snapshot from another member. Read on"
+                        + " another node, or retry later.";
+            case PAUSED ->
+                now.applied >= index
+                        ? noThread(millis)
+                        : format(
+                                "folding was paused for %,d ms to snapshot a mutable state, and the read needs index"
+                                        + " %,d. Retry, or use an immutable state, which needs no pause.",
+                                millis, index);
+            case IDLE ->
+                leads || now.received >= index
+                        ? noThread(millis)
+                        : format(
+                                "this node has applied index %,d and the read needs index %,d;"
+                                        + " it lags behind the leader. Ask again, or ask another node.",
+                                now.applied, index);
+        };
+    }
+
+    private static String noThread(long millis) {
+        return format(
+                "it waited %,d ms for a thread on this node. Check the node for processor load, GC pauses and"
+                        + " application code that blocks.",
+                millis);
+    }
+
+    /** A leader whose Machine is stuck gives up leadership, which may be why there is none. */
+    private static String stall(MachineActivity activity, long waitedNanos) {
+        long reading = activity.ongoingNanos(Kind.READING);
+        long stuck = Math.max(reading, activity.ongoingNanos(Kind.FOLDING));
+        return stuck <= waitedNanos / 2
+                ? ""
+                : format(
+                        " This node's state machine has been running %s for %,d ms.",
+                        reading > 0 ? "read functions or queries" : "folds", millis(stuck));
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a dependency
+    private static String format(String pattern, Object... values) {
+        return String.format(Locale.ROOT, pattern, values);
+    }
+
+    private static long millis(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nanos);
+    }
+}

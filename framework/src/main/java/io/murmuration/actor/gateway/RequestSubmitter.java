@@ -1,0 +1,231 @@
+package io.murmuration.actor.gateway;
+
+import io.murmuration.GroupSettings;
+import io.murmuration.MurmurationException;
+import io.murmuration.NotAppliedException;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.RequestInbox;
+import io.murmuration.actor.cbor.SealedTypes;
+import io.murmuration.actor.dispatch.CompletionDispatcher;
+import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Encodings;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a Gateway what callers want: checks and encodes on the caller's thread, and returns the stage that the Gateway
+ * completes. Whatever becomes of the Gateway, each stage is completed. Thread-safe.
+ */
+public final class RequestSubmitter {
+    /** No deadline lies further ahead: times of the monotonic clock are compared by difference. */
+    private static final Duration FAR = Duration.ofDays(365);
+
+    private final String group;
+    private final RequestInbox inbox;
+    private final Set<Class<?>> commands;
+    private final Codec codec;
+    private final GroupSettings settings;
+    private final Executor elsewhere;
+    private volatile @Nullable String stopped;
+    private final IntSupplier featureLevel;
+
+    /**
+     * Begins.
+     *
+     * @param group the group's name
+     * @param handle to its Gateway on this node
+     * @param commands the classes that may be asked
+     * @param codec encodes them
+     * @param settings what may be asked at a time
+     * @param elsewhere runs the code of callers whom the Gateway does not hear any more
+     */
+    public RequestSubmitter(
+            String group,
+            GatewayHandle handle,
+            Collection<Class<?>> commands,
+            Codec codec,
+            GroupSettings settings,
+            Executor elsewhere) {
+        this.group = group;
+        this.inbox = new RequestInbox(handle.gateway(), settings.gatewayBytesMax());
+        this.commands = Set.copyOf(commands);
+        this.codec = codec;
+        this.settings = settings;
+        this.elsewhere = elsewhere;
+        this.featureLevel = handle.featureLevel();
+        handle.stopped().thenAccept(this::onStop);
+    }
+
+    /** When a caller asked, and until when it waits, with the end that it does not hold. */
+    record Call(long askedAt, long deadline, PendingResult outcome) {}
+
+    <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
+        long now = System.nanoTime();
+        long nanos = nanos(timeout);
+        require(command != null, "The command is null; ask with a value.");
+        Class<?> type = SealedTypes.classOf(command);
+        if (!commands.contains(type)) {
+            return refused(new NotAppliedException.Unsupported("No fold for " + name(type) + " in group " + group
+                    + "; add .on(" + type.getSimpleName() + ".class, ...)."));
+        }
+        Encodings encodings;
+        try {
+            encodings = codec.encodeForLog(command);
+        } catch (Codec.CodecException unencodable) {
+            return refused(new NotAppliedException.Unsupported(
+                    "Command " + name(type) + " cannot be logged: " + unencodable.getMessage()));
+        }
+        // Chosen before it is sent: a second attempt in another encoding would overtake later commands.
+        Encoded base = encodings.base();
+        if (featureLevel.getAsInt() >= FeatureLevel.TAGGED_ENCODING) {
+            return propose(encodings.exact(), now, now + nanos);
+        }
+        if (base != null) {
+            return propose(base, now, now + nanos);
+        }
+        // Not exceptionallyCompose, which would wrap each failure in a CompletionException.
+        CompletableFuture<R> result = new CompletableFuture<>();
+        this.<R>propose(encodings.exact(), now, now + nanos).whenComplete((reply, failure) -> {
+            if (failure == null) {
+                result.complete(reply);
+            } else if (failure instanceof NotAppliedException.Unsupported) {
+                result.completeExceptionally(new NotAppliedException.Unsupported(failure.getMessage()
+                        + " This value also needs feature level 1, which is active once all members run this build"
+                        + " and none holds it back with murmuration.feature-level-max. Without it: "
+                        + encodings.whyNoBase()));
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    private <R> CompletionStage<R> propose(Encoded command, long askedAt, long deadline) {
+        if (command.size() > settings.commandBytesMax()) {
+            return refused(new NotAppliedException.TooLarge(String.format(
+                    Locale.ROOT,
+                    "Command of %,d bytes exceeds murmuration.command-bytes-max (%,d); split it.",
+                    command.size(),
+                    settings.commandBytesMax())));
+        }
+        return tell(new GatewayMessage.Ask(command, askedAt, deadline, new PendingResult()));
+    }
+
+    /** A query that another node is to answer. */
+    <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
+        long now = System.nanoTime();
+        long nanos = nanos(timeout);
+        require(query != null, "The query is null; ask with a value.");
+        Encoded encoded;
+        try {
+            // A member of an older build refuses a marked query, where it would misread an unmarked one with tags.
+            Encodings encodings = codec.encodeForLog(query);
+            encoded = Objects.requireNonNullElse(encodings.base(), encodings.exact());
+        } catch (Codec.CodecException unencodable) {
+            return refused(new NotAppliedException.Unsupported(
+                    "Query " + name(query.getClass()) + " cannot be encoded: " + unencodable.getMessage()));
+        }
+        if (encoded.size() > settings.commandBytesMax()) {
+            return refused(new NotAppliedException.TooLarge(String.format(
+                    Locale.ROOT,
+                    "Query of %,d bytes exceeds murmuration.command-bytes-max (%,d); ask for less at a time.",
+                    encoded.size(),
+                    settings.commandBytesMax())));
+        }
+        return tell(new GatewayMessage.Query(encoded, now, now + nanos, new PendingResult()));
+    }
+
+    /** What is not encoded: a read, or an order. */
+    <T> CompletionStage<T> call(Duration timeout, Function<Call, GatewayMessage.Asked> what) {
+        long now = System.nanoTime();
+        Call call = new Call(now, now + nanos(timeout), new PendingResult());
+        return tell(what.apply(call));
+    }
+
+    /** Why the Gateway has stopped, or null. */
+    @Nullable
+    String stopped() {
+        return stopped;
+    }
+
+    /** Tells the Gateway; if it stops before it reads this, the stage fails all the same. */
+    private <T> CompletionStage<T> tell(GatewayMessage.Asked asked) {
+        boolean taken = inbox.offer(asked);
+        String why = stopped;
+        if (!taken) {
+            return refused(why == null ? overloaded() : closed(why));
+        }
+        if (why != null) {
+            failUnread(why);
+        }
+        return asked.outcome().stage();
+    }
+
+    /**
+     * On the Gateway's thread, which has failed all that it had read. Of what it had not, no copy has left this node.
+     */
+    private void onStop(String why) {
+        stopped = why;
+        failUnread(why);
+    }
+
+    private void failUnread(String why) {
+        CompletionDispatcher completions = new CompletionDispatcher(elsewhere);
+        inbox.empty(unread -> completions.decided(unread.outcome(), caller -> caller.fail(closed(why))));
+        completions.tell();
+    }
+
+    /** Who asks more quickly than the Gateway reads: it has had no chance to refuse. */
+    private NotAppliedException.Overloaded overloaded() {
+        Duration after = settings.electionTimeout().dividedBy(10);
+        return new NotAppliedException.Overloaded(
+                String.format(
+                        Locale.ROOT,
+                        "Requests of more than murmuration.gateway-bytes-max (%,d bytes) wait to be read by this node's"
+                                + " Gateway of group %s; this one was not sent. Ask again in %,d ms, or when some have"
+                                + " been answered.",
+                        settings.gatewayBytesMax(),
+                        group,
+                        after.toMillis()),
+                after);
+    }
+
+    private NotAppliedException.Closed closed(String why) {
+        return new NotAppliedException.Closed(
+                "Group " + group + " takes no more requests on this node, and this one was not carried out: " + why);
+    }
+
+    static <T> CompletionStage<T> refused(MurmurationException failure) {
+        return CompletableFuture.failedFuture(failure);
+    }
+
+    private static long nanos(Duration timeout) {
+        require(timeout != null && !timeout.isNegative() && !timeout.isZero(), "A timeout must be positive.");
+        return timeout.compareTo(FAR) > 0 ? FAR.toNanos() : timeout.toNanos();
+    }
+
+    static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+
+    private static String name(Class<?> type) {
+        Class<?> outer = type.getEnclosingClass();
+        return outer == null ? type.getSimpleName() : name(outer) + "." + type.getSimpleName();
+    }
+}

@@ -1,0 +1,39 @@
+package io.murmuration.actor.group;
+
+import io.murmuration.GroupSettings;
+import io.murmuration.actor.GroupMessage;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** Stands in for a group's GroupActor while its replica is erased, so that the group cannot be started meanwhile. */
+public final class ReplicaRemoval {
+
+    private ReplicaRemoval() {}
+
+    /**
+     * Erases the replica, and then waits to be stopped like any group.
+     *
+     * @param erased completed with the result
+     */
+    public static Behavior<GroupMessage> create(
+            String group, GroupSettings settings, ReplicaEraser.Reason reason, CompletableFuture<Void> erased) {
+        return Behaviors.setup(context -> {
+            context.getLog().info("[{}/{}] replica is being removed", group, settings.node());
+            var unused = ReplicaEraser.spawn(context, group, settings, reason);
+            return waiting(erased, false);
+        });
+    }
+
+    private static Behavior<GroupMessage> waiting(CompletableFuture<Void> erased, boolean stopped) {
+        return Behaviors.receive(GroupMessage.class)
+                .onMessage(
+                        GroupMessage.Stop.class, stop -> erased.isDone() ? Behaviors.stopped() : waiting(erased, true))
+                .onMessage(GroupMessage.Erased.class, ended -> {
+                    Throwable failure = ended.failure();
+                    var unused = failure == null ? erased.complete(null) : erased.completeExceptionally(failure);
+                    return stopped ? Behaviors.stopped() : Behaviors.same();
+                })
+                .build();
+    }
+}

@@ -1,0 +1,58 @@
+package io.murmuration.actor.group;
+
+import io.murmuration.GroupSettings;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.StoreRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a replica is started.
+ *
+ * @param create whether the application has asked to create the group, also under the name of a deleted one
+ * @param first whether this process was started to bootstrap, and has not started the group before
+ */
+public record StartMode(boolean create, boolean first) {
+
+    /** The mode once the replica has joined a live group. */
+    StartMode joined() {
+        return new StartMode(false, false);
+    }
+
+    /** A node whose replica was removed knows that the group exists, whatever its settings say. */
+    boolean mayFound(GroupSettings settings, Recovered journal) {
+        StoreRecord.Erased erased = journal.metadata().erased();
+        return create || (settings.mayFound() && (erased == null || erased.deleted()));
+    }
+
+    /** Whether the journal holds nothing but the tombstone of a group that is to stay deleted. */
+    boolean findsDeleted(Recovered journal) {
+        StoreRecord.Erased erased = journal.metadata().erased();
+        return !create && erased != null && erased.deleted() && journal.incarnation() == null;
+    }
+
+    /** Why the replica must not run, or null. A bootstrap option that is tolerated would stay in place for good. */
+    @Nullable
+    String refusal(GroupSettings settings, Recovered journal) {
+        return first && journal.group() != null && isFirstFounder(settings)
+                ? "This node was started with --bootstrap (murmuration.found = once), but its group exists already."
+                        + " Restart it without that option, which would create a second group after a lost disk."
+                : null;
+    }
+
+    /** A warning if this node would bootstrap a second group after losing its disk, or null. */
+    static @Nullable String risk(GroupSettings settings, Members members) {
+        boolean exposed = settings.mayFound()
+                && !settings.foundsOnce()
+                && isFirstFounder(settings)
+                && !settings.founders().containsAll(members.votingNodes());
+        return exposed
+                ? "The group has voters that murmuration.members " + settings.founders() + " does not name. If those"
+                        + " nodes lose their disks, this one bootstraps a second group. Set murmuration.found = never."
+                : null;
+    }
+
+    private static boolean isFirstFounder(GroupSettings settings) {
+        return settings.founders().get(0).equals(settings.node());
+    }
+}

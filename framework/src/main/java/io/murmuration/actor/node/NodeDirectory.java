@@ -1,0 +1,322 @@
+package io.murmuration.actor.node;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValue;
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.actor.dispatch.ActorNames;
+import io.murmuration.actor.group.TombstoneActor;
+import io.murmuration.actor.transport.GroupEndpoints;
+import io.murmuration.actor.transport.HostPort;
+import io.murmuration.actor.transport.Link;
+import io.murmuration.actor.transport.Links;
+import io.murmuration.actor.transport.OutboundRoutes;
+import io.murmuration.actor.transport.RemoteSender;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Members;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Where the nodes are: {@code murmuration.addresses} first, else the cluster member that carries the role
+ * {@code murmuration-node-<name>} if it can be reached, else where a node says itself that it is: the cluster tells
+ * nothing to a node that it does not take in, as it takes in nobody while a member is away. Addresses may change under
+ * a stable name. Thread-safe.
+ */
+public final class NodeDirectory {
+    /** So many nodes are known by what they say. */
+    static final int TOLD_MAX = 1_024;
+
+    private final ActorSystem<?> system;
+    private final Links links;
+    private final AddressAnnouncer announcer;
+    private final ActorRefResolver resolver;
+    private final Map<String, String> configured;
+    private final Ways together = new Ways(ActorNames.HEARTBEATS);
+    private final Ways tombstones = new Ways(TombstoneActor.NAME);
+    private final ConcurrentMap<String, Place> seen = new ConcurrentHashMap<>();
+    /** What nodes say of themselves, who spoke last behind; at most {@link #TOLD_MAX}. */
+    private final Map<String, String> told = Collections.synchronizedMap(new LinkedHashMap<>());
+
+    NodeDirectory(ActorSystem<?> system, Links links) {
+        this.system = system;
+        this.links = links;
+        this.announcer = new AddressAnnouncer(system.classicSystem(), links.token);
+        this.resolver = ActorRefResolver.get(system);
+        this.configured = read(system.settings().config().getConfig("murmuration.addresses"));
+    }
+
+    /** The actors of a group, wherever its nodes are. */
+    OutboundRoutes of(
+            String group,
+            ActorRef<Object> heartbeats,
+            ActorRef<LivenessActor.Message> liveness,
+            ActorRef<NodeActor.Message> node) {
+        return new ByPath(group, heartbeats, liveness, node);
+    }
+
+    /** Where another node's heartbeats are collected and handed out. */
+    RemoteSender heartbeats(String node) {
+        return together.to(node);
+    }
+
+    /** The one that makes connections beside Artery, at this {@code host:port} of Artery's. */
+    ActorRef<? super Wire> links(String address) {
+        return resolve(address, LinkActor.NAME);
+    }
+
+    /** Where the cluster has seen a node, and whether it is reached there. */
+    private record Place(String address, boolean reachable) {}
+
+    /** The cluster says where a node is, or was last. */
+    void isAt(String node, Address address, boolean reachable) {
+        Place place =
+                new Place(address.getHost().get() + ":" + address.getPort().get(), reachable);
+        Place before = seen.put(node, place);
+        if (before != null && reachable && !before.address().equals(place.address())) {
+            told.remove(node); // It was said before it moved there.
+        }
+    }
+
+    /** A node says itself where it is. */
+    void told(String node, String address) {
+        if (HostPort.isValid(address)) {
+            synchronized (told) {
+                told.remove(node);
+                told.put(node, address);
+                if (told.size() > TOLD_MAX) {
+                    told.remove(told.keySet().iterator().next());
+                }
+            }
+        }
+    }
+
+    /** The nodes whose place is known by now. */
+    Set<String> nodes() {
+        Set<String> nodes = new TreeSet<>(configured.keySet());
+        nodes.addAll(seen.keySet());
+        return nodes;
+    }
+
+    /** The {@code host:port} of a node, if it is known. */
+    Optional<String> whereIs(String node) {
+        String known = configured.get(node);
+        if (known != null) {
+            return Optional.of(known);
+        }
+        Place place = seen.get(node);
+        if (place != null && place.reachable()) {
+            return Optional.of(place.address());
+        }
+        String own = told.get(node);
+        return Optional.ofNullable(own == null && place != null ? place.address() : own);
+    }
+
+    private static Map<String, String> read(Config addresses) {
+        Map<String, String> read = new TreeMap<>();
+        for (Map.Entry<String, ConfigValue> node : addresses.root().entrySet()) {
+            String address = String.valueOf(node.getValue().unwrapped());
+            if (!HostPort.isValid(address)) {
+                throw new IllegalArgumentException("murmuration.addresses." + node.getKey() + " is \"" + address
+                        + "\"; it must be host:port, for example \"10.0.0.1:25520\".");
+            }
+            read.put(node.getKey(), address);
+        }
+        return read;
+    }
+
+    /**
+     * References by path without uid, kept as long as the address stays: a restarted peer answers under the same one.
+     */
+    private final class ByPath implements OutboundRoutes {
+        private final String group;
+        private final ActorRef<Object> heartbeats;
+        private final ActorRef<LivenessActor.Message> liveness;
+        private final ActorRef<NodeActor.Message> node;
+        private final ConcurrentMap<String, Ways> children = new ConcurrentHashMap<>();
+
+        ByPath(
+                String group,
+                ActorRef<Object> heartbeats,
+                ActorRef<LivenessActor.Message> liveness,
+                ActorRef<NodeActor.Message> node) {
+            this.group = group;
+            this.heartbeats = heartbeats;
+            this.liveness = liveness;
+            this.node = node;
+        }
+
+        @Override
+        public Collection<String> nodes() {
+            return NodeDirectory.this.nodes();
+        }
+
+        @Override
+        public void beat(String node, Wire wire) {
+            heartbeats.tell(new HeartbeatsActor.Post(group, node, wire));
+        }
+
+        @Override
+        public void runs(ActorRef<ElectionMessage> election) {
+            heartbeats.tell(new HeartbeatsActor.Register(group, election));
+        }
+
+        @Override
+        public boolean watchesNodes() {
+            return true;
+        }
+
+        @Override
+        public void rely(Collection<String> nodes) {
+            heartbeats.tell(new HeartbeatsActor.Rely(group, List.copyOf(nodes)));
+        }
+
+        @Override
+        public void near(ActorRef<? super ElectionMessage.Gone> who, Collection<String> nodes) {
+            liveness.tell(new LivenessActor.Near(group, who, List.copyOf(nodes)));
+        }
+
+        @Override
+        public void stuck(String why) {
+            node.tell(new NodeActor.Stuck(group, why));
+        }
+
+        @Override
+        public RemoteSender election(String node) {
+            return actor(node, "/election");
+        }
+
+        @Override
+        public RemoteSender log(String node) {
+            return actor(node, "/log");
+        }
+
+        @Override
+        public RemoteSender machine(String node) {
+            return actor(node, "/machine");
+        }
+
+        @Override
+        public RemoteSender gateway(String node) {
+            return actor(node, "/gateway");
+        }
+
+        @Override
+        public RemoteSender snapshots(String node) {
+            return actor(node, "/snapshots");
+        }
+
+        @Override
+        public RemoteSender tombstones(String node) {
+            return tombstones.to(node);
+        }
+
+        @Override
+        public RemoteSender group(String node) {
+            RemoteSender sender = actor(node, "");
+            return wire -> {
+                sender.tell(wire);
+                if (wire.body() instanceof FoundingRpc.Found found) {
+                    // Only the node that bootstraps has had to reach every initial member.
+                    guide(node, found.members());
+                }
+            };
+        }
+
+        @Override
+        public void introduce(String node, Wire wire) {
+            // A selection passes the quarantine of a former incarnation, and brings the handshake with the new one.
+            whereIs(node)
+                    .ifPresent(address -> system.classicSystem()
+                            .actorSelection(path(address, group + "/gateway"))
+                            .tell(wire, org.apache.pekko.actor.ActorRef.noSender()));
+        }
+
+        @Override
+        public void guide(String asker, Members members) {
+            RemoteSender gateway = gateway(asker);
+            members.everyone()
+                    .filter(member -> !member.node().equals(asker))
+                    .forEach(member -> whereIs(member.node())
+                            .ifPresent(address -> gateway.tell(
+                                    new Wire(null, member, new ClientRpc.IsAt(member.incarnation(), address)))));
+        }
+
+        @Override
+        public void told(String node, String address) {
+            NodeDirectory.this.told(node, address);
+        }
+
+        private RemoteSender actor(String node, String child) {
+            return children.computeIfAbsent(child, first -> new Ways(group + first))
+                    .to(node);
+        }
+    }
+
+    /** The ways to one path on all nodes, each kept as long as its address stays. */
+    private final class Ways {
+        private final String path;
+        private final ConcurrentMap<String, Resolved> known = new ConcurrentHashMap<>();
+
+        Ways(String path) {
+            this.path = path;
+        }
+
+        RemoteSender to(String node) {
+            String address = whereIs(node).orElse(null);
+            if (address == null) {
+                return lost -> announcer.toSeeds();
+            }
+            Resolved before = known.get(node);
+            if (before != null && before.address().equals(address)) {
+                return before.sender();
+            }
+            Resolved now = new Resolved(address, beside(address, path, resolve(address, path)));
+            known.put(node, now);
+            return now.sender();
+        }
+    }
+
+    /** Founding is rare, and a snapshot is long: it must not stand in the way of what is short. */
+    private RemoteSender beside(String address, String path, ActorRef<Wire> artery) {
+        Links.Other other = links.other(address);
+        RemoteSender announced = wire -> {
+            announcer.to(other);
+            artery.tell(wire);
+        };
+        if (path.endsWith("/" + GroupEndpoints.SNAPSHOTS)
+                || !(path.contains("/") || path.equals(ActorNames.HEARTBEATS))) {
+            return announced;
+        }
+        byte[] bytes = Link.path(path);
+        return wire -> {
+            if (!links.send(other, bytes, wire)) {
+                announced.tell(wire);
+            }
+        };
+    }
+
+    private ActorRef<Wire> resolve(String address, String path) {
+        return resolver.resolveActorRef(path(address, path));
+    }
+
+    private String path(String address, String path) {
+        return "pekko://" + system.name() + "@" + address + "/system/murmuration/" + path;
+    }
+
+    private record Resolved(String address, RemoteSender sender) {}
+}

@@ -1,0 +1,112 @@
+package io.murmuration.actor.replica;
+
+import io.murmuration.GroupSettings;
+import io.murmuration.actor.format.MalformedException;
+import io.murmuration.actor.format.SnapshotFormat;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.Verification;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns what a Machine is into bytes and back. Thread-safe if both functions are; it takes as long as the state is
+ * large, and is never called on a thread of the protocol.
+ *
+ * @param encode an image of the Machine, in the form in which it is stored
+ * @param decode the reverse
+ * @param bytesMax the largest snapshot
+ * @param immutable whether an image can be encoded while folding goes on
+ */
+public record SnapshotCoder(
+        Function<Object, Snapshot> encode,
+        Function<Snapshot, Object> decode,
+        long bytesMax,
+        Predicate<Object> immutable) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotCoder.class);
+
+    /** For images that are always immutable. */
+    SnapshotCoder(Function<Object, Snapshot> encode, Function<Snapshot, Object> decode, long bytesMax) {
+        this(encode, decode, bytesMax, image -> true);
+    }
+
+    /** For the images of a group's Machine. Each snapshot is verified. */
+    public static SnapshotCoder of(ReplicaContext replica, Codec codec) {
+        return new SnapshotCoder(
+                image -> verified((Image<?>) image, replica, codec),
+                snapshot -> Image.of(snapshot, codec),
+                replica.settings().snapshotBytesMax(),
+                image -> codec.isImmutable(((Image<?>) image).state()));
+    }
+
+    private static Snapshot verified(Image<?> image, ReplicaContext replica, Codec codec) {
+        GroupSettings settings = replica.settings();
+        Verification<Snapshot> result = image.verified(replica.id(), codec, settings.snapshotBytesMax());
+        if (result.failure() == null) {
+            return result.encoded();
+        }
+        if (!settings.snapshotOverrides().contains(replica.group())) {
+            throw new Codec.CodecException(
+                    result.failure() + ", or accept the loss with" + " murmuration.accept-unverified-snapshots = [\""
+                            + replica.group() + "\"]",
+                    null);
+        }
+        LOG.warn(
+                "[{}/{} snapshots] keeps an unverified snapshot because of murmuration.accept-unverified-snapshots"
+                        + " ({}) last={}",
+                replica.group(),
+                settings.node(),
+                result.failure(),
+                image.last());
+        return result.encoded();
+    }
+
+    /** An image whose Machine folds nothing until it is encoded. */
+    record Paused(Object image) {}
+
+    /** All bytes of a snapshot and their checksum. */
+    record Bytes(Blocks bytes, long checksum) {}
+
+    /** What the bytes hold. */
+    record Content(EntryId last, Members members, Object image) {}
+
+    /** Whether the image may have been modified by later folds, so that it must not be encoded. */
+    boolean needsPause(Object image) {
+        return !(image instanceof Paused) && !immutable.test(image);
+    }
+
+    Bytes toBytes(Object image) {
+        Snapshot snapshot = encode.apply(image instanceof Paused paused ? paused.image() : image);
+        Blocks bytes = SnapshotFormat.toBlocks(snapshot, bytesMax);
+        return new Bytes(bytes, bytes.checksum());
+    }
+
+    /** What a snapshot store has read, if its checksum fits. */
+    static @Nullable Blocks intact(Object stored, SnapshotId id) {
+        if (!(stored instanceof byte[][] arrays)) {
+            return null;
+        }
+        Blocks bytes = Blocks.of(arrays);
+        return bytes.checksum() == id.checksum() ? bytes : null;
+    }
+
+    /** A snapshot of another group is never installed. */
+    Content fromBytes(UUID group, Blocks bytes) {
+        Snapshot snapshot = SnapshotFormat.fromBlocks(bytes);
+        if (!snapshot.group().equals(group)) {
+            throw new MalformedException(
+                    "The snapshot belongs to the group " + snapshot.group() + ", and this is " + group + ".");
+        }
+        return new Content(snapshot.last(), snapshot.members(), decode.apply(snapshot));
+    }
+}

@@ -1,0 +1,74 @@
+package io.murmuration.actor.status;
+
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StatusPart;
+import io.murmuration.actor.StatusReplies;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+
+/**
+ * Gathers what Election, Log, Machine and Snapshots say of themselves, for one {@link io.murmuration.Status} or
+ * {@link io.murmuration.Explanation}, and stops. It answers with what is there after {@link StatusReplies#TIMEOUT},
+ * since either is asked for when something hangs.
+ */
+public final class StatusActor extends AbstractBehavior<Object> {
+    private static final Object TOO_LATE = "too late";
+
+    private final CompletableFuture<StatusReplies> answer;
+    private StatusReplies replies;
+
+    private StatusActor(ActorContext<Object> context, StatusReplies replies, CompletableFuture<StatusReplies> answer) {
+        super(context);
+        this.replies = replies;
+        this.answer = answer;
+    }
+
+    /** Asks the four; where they run, since all others' threads may be what hangs. */
+    public static void spawn(
+            ActorContext<?> parent,
+            StatusReplies replies,
+            ReplicaRefs replica,
+            CompletableFuture<StatusReplies> answer) {
+        parent.spawnAnonymous(create(replies, replica, answer), DispatcherSelector.sameAsParent());
+    }
+
+    private static Behavior<Object> create(
+            StatusReplies replies, ReplicaRefs replica, CompletableFuture<StatusReplies> answer) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            timers.startSingleTimer(TOO_LATE, StatusReplies.TIMEOUT);
+            replica.election()
+                    .tell(new ElectionMessage.AskStatus(context.getSelf().narrow()));
+            replica.log().tell(new LogMessage.AskStatus(context.getSelf().narrow()));
+            replica.machine()
+                    .tell(new MachineMessage.AskStatus(context.getSelf().narrow()));
+            replica.snapshots()
+                    .tell(new SnapshotsMessage.AskStatus(context.getSelf().narrow()));
+            return new StatusActor(context, replies, answer);
+        }));
+    }
+
+    @Override
+    public Receive<Object> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(StatusPart.class, part -> {
+                    replies = replies.with(part);
+                    return replies.complete() ? answered() : this;
+                })
+                .onMessageEquals(TOO_LATE, this::answered)
+                .build();
+    }
+
+    private Behavior<Object> answered() {
+        answer.complete(replies);
+        return Behaviors.stopped();
+    }
+}

@@ -1,0 +1,86 @@
+package io.murmuration.actor.transport;
+
+import io.murmuration.actor.Wire;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.ActorCell;
+import org.apache.pekko.actor.InternalActorRef;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The paths under which other nodes reach this node's groups through Artery: {@code /system/murmuration/<group>} for
+ * the GroupActor, and a child path for each other actor. Every path is a {@link ForwardingRef} that looks its actor up
+ * by name for each message, so a Door that Artery cached before a group was stopped serves the group's next start too.
+ *
+ * <p>Holds entries only for groups that are running.
+ */
+public final class GroupEndpoints {
+    /** The names of the child paths, which are part of the protocol. */
+    static final String GATEWAY = "gateway";
+
+    static final String ELECTION = "election";
+    public static final String LOG = "log";
+    static final String MACHINE = "machine";
+    public static final String SNAPSHOTS = "snapshots";
+
+    private static final List<String> CHILDREN = List.of(GATEWAY, ELECTION, LOG, MACHINE, SNAPSHOTS);
+
+    private final ActorCell parent;
+    private final Map<String, ForwardingRef> groups = new HashMap<>();
+    private final Map<String, ActorRef<? super Wire>> receivers = new ConcurrentHashMap<>();
+
+    /** Creates an entrance below an actor, which alone may call {@link #add} and {@link #remove}. */
+    public GroupEndpoints(ActorContext<?> parent) {
+        this.parent = (ActorCell) Adapter.toClassic(parent);
+    }
+
+    /** Creates the paths of a group. They drop messages until {@link #leadsTo} names a receiver. */
+    public void add(String group) {
+        ForwardingRef forwarder = door(parent.self(), group, group);
+        CHILDREN.forEach(child -> forwarder.addChild(child, door(forwarder, child, group + "/" + child)));
+        parent.reserveChild(group);
+        var unused = parent.initChild(forwarder);
+        groups.put(group, forwarder);
+    }
+
+    private ForwardingRef door(InternalActorRef above, String name, String path) {
+        return new ForwardingRef(above, above.path().child(name), wire -> {
+            ActorRef<? super Wire> receiver = receivers.get(path);
+            if (receiver != null) {
+                receiver.tell(wire);
+            }
+        });
+    }
+
+    /** Removes the paths of a group, if it has any. The name is free before the parent handles its next message. */
+    public void remove(String group) {
+        ForwardingRef forwarder = groups.remove(group);
+        if (forwarder != null) {
+            forwarder.stop();
+        }
+    }
+
+    /**
+     * Sets the receiver of a path. Thread-safe.
+     *
+     * @param path below {@code /system/murmuration}
+     * @param actor null to drop its messages, as the network may
+     */
+    public void leadsTo(String path, @Nullable ActorRef<? super Wire> actor) {
+        if (actor == null) {
+            receivers.remove(path);
+        } else {
+            receivers.put(path, actor);
+        }
+    }
+
+    /** Whether a path has a receiver. Thread-safe. */
+    public boolean isOpen(String path) {
+        return receivers.containsKey(path);
+    }
+}

@@ -1,0 +1,296 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.machine.Changed;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Meta;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands that were folded last, for those who watch; mutable, on the hot path: a few numbers for each command,
+ * and no object of its own, since all that lives on is copied by the garbage collector, and most is never looked at. So
+ * commands and replies are kept as they are encoded, and made anew for who asks. All commands from {@link #oldest} on
+ * are here, none is missing in between.
+ *
+ * <p>Bounded by {@code bytesMax}: what is encoded, and {@link #OVERHEAD} for each command. States are not kept: nobody
+ * knows what they share.
+ */
+final class WatchHistory {
+    /** What a command costs beyond its bytes: numbers, and room for more of them. */
+    static final int OVERHEAD = 128;
+
+    private static final int LEAST = 256 << 10;
+    private static final int FIRST_CAPACITY = 64;
+    private static final Encoded NO_VALUE = new Encoded(0, "", new byte[0]);
+    /** Index, term, milliseconds since 1970, milliseconds elapsed, size, place, two serializers, two lengths. */
+    private static final int NUMBERS = 8;
+
+    private final Codec codec;
+    private final long settingsMax;
+    private long bytesMax;
+    private final PagedBuffer pages = new PagedBuffer();
+    /** The manifests of commands. Those of dropped ones stay, for the next is mostly the same. */
+    private @Nullable String[] commands = new String[FIRST_CAPACITY];
+    /** The manifest of a reply, or the {@link Reply} that stands for none. */
+    private @Nullable Object[] outcomes = new Object[FIRST_CAPACITY];
+
+    private long[] numbers = new long[NUMBERS * FIRST_CAPACITY];
+    private int head;
+    private int count;
+    private long bytes;
+    private long added;
+    private long origin;
+    private long oldest = 1;
+    private long newest;
+
+    /**
+     * A history that begins with index 1.
+     *
+     * @param codec decodes what is asked for
+     * @param bytesMax its bound; 0 for one that remembers nothing
+     */
+    WatchHistory(Codec codec, long bytesMax) {
+        this.codec = codec;
+        this.settingsMax = bytesMax;
+        this.bytesMax = bytesMax;
+    }
+
+    /** From now on no more than this is kept, and no more than its own bound; but always enough for one command. */
+    void keep(long most) {
+        bytesMax = Math.min(settingsMax, Math.max(LEAST, most));
+        while (bytes > bytesMax) {
+            drop();
+        }
+        // What others may take is counted by bytes: most of a group that was busy once must not be left as room.
+        int enough = Math.max(FIRST_CAPACITY, 2 * count);
+        if (enough <= commands.length / 4) {
+            resize(enough);
+        }
+    }
+
+    /** The state is one at this index, from a snapshot: what led to it was not folded here. */
+    void restart(long index) {
+        pages.clear();
+        commands = new String[FIRST_CAPACITY];
+        outcomes = new Object[FIRST_CAPACITY];
+        numbers = new long[NUMBERS * FIRST_CAPACITY];
+        head = 0;
+        count = 0;
+        bytes = 0;
+        origin = index;
+        oldest = index + 1;
+        newest = index;
+    }
+
+    /**
+     * A command was folded.
+     *
+     * @param id its entry
+     * @param time the log's time at it
+     * @param command as it was logged
+     * @param reply what the asker is told
+     */
+    void add(EntryId id, LogTime time, Encoded command, Reply reply) {
+        newest = id.index();
+        if (bytesMax == 0) {
+            return;
+        }
+        if (count == commands.length) {
+            resize(2 * count);
+        }
+        int at = slot(count);
+        Encoded value = reply instanceof Reply.Replied replied ? replied.value() : NO_VALUE;
+        int size = OVERHEAD + command.size() + ReplyLimits.size(reply);
+        put(commands, at, command.manifest());
+        put(outcomes, at, reply instanceof Reply.Replied ? value.manifest() : reply);
+        int first = NUMBERS * at;
+        numbers[first] = id.index();
+        numbers[first + 1] = id.term();
+        numbers[first + 2] = time.millis();
+        numbers[first + 3] = time.elapsedMillis();
+        numbers[first + 4] = size;
+        numbers[first + 5] = pages.add(command.bytes(), value.bytes());
+        numbers[first + 6] = pair(command.serializer(), value.serializer());
+        numbers[first + 7] = pair(command.bytes().length, value.bytes().length);
+        count++;
+        bytes += size;
+        added += size;
+        while (bytes > bytesMax) {
+            drop();
+        }
+    }
+
+    /** An equal one that is there stays: the collector looks at each part of an old array that was written to. */
+    private static void put(@Nullable Object[] all, int at, Object one) {
+        if (!one.equals(all[at])) {
+            all[at] = one;
+        }
+    }
+
+    private static long pair(int command, int reply) {
+        return ((long) command << Integer.SIZE) | Integer.toUnsignedLong(reply);
+    }
+
+    private static int ofCommand(long pair) {
+        return (int) (pair >>> Integer.SIZE);
+    }
+
+    private static int ofReply(long pair) {
+        return (int) pair;
+    }
+
+    /** Makes room for so many commands, which those that are here leave free. */
+    private void resize(int capacity) {
+        @Nullable String[] otherCommands = new String[capacity];
+        @Nullable Object[] otherOutcomes = new Object[capacity];
+        long[] otherNumbers = new long[NUMBERS * capacity];
+        int behind = Math.min(count, commands.length - head);
+        int before = count - behind;
+        System.arraycopy(commands, head, otherCommands, 0, behind);
+        System.arraycopy(commands, 0, otherCommands, behind, before);
+        System.arraycopy(outcomes, head, otherOutcomes, 0, behind);
+        System.arraycopy(outcomes, 0, otherOutcomes, behind, before);
+        System.arraycopy(numbers, NUMBERS * head, otherNumbers, 0, NUMBERS * behind);
+        System.arraycopy(numbers, 0, otherNumbers, NUMBERS * behind, NUMBERS * before);
+        commands = otherCommands;
+        outcomes = otherOutcomes;
+        numbers = otherNumbers;
+        head = 0;
+    }
+
+    private void drop() {
+        oldest = indexAt(0) + 1;
+        bytes -= sizeAt(0);
+        if (outcomes[head] instanceof Reply) {
+            outcomes[head] = null;
+        }
+        head = slot(1);
+        count--;
+        if (count == 0) {
+            pages.clear();
+        } else {
+            pages.dropBefore(numbers[NUMBERS * head + 5]);
+        }
+    }
+
+    private int slot(int place) {
+        return (head + place) % commands.length;
+    }
+
+    private long indexAt(int place) {
+        return numbers[NUMBERS * slot(place)];
+    }
+
+    private long sizeAt(int place) {
+        return numbers[NUMBERS * slot(place) + 4];
+    }
+
+    private Changed at(int place) {
+        int at = slot(place);
+        int first = NUMBERS * at;
+        Meta meta = new LogTime(numbers[first + 2], numbers[first + 3]).meta(numbers[first], numbers[first + 1]);
+        long serializers = numbers[first + 6];
+        long lengths = numbers[first + 7];
+        byte[] command = pages.get(numbers[first + 5], 0, ofCommand(lengths));
+        Encoded encoded = new Encoded(ofCommand(serializers), Objects.requireNonNull(commands[at]), command);
+        Object outcome = Objects.requireNonNull(outcomes[at]);
+        return new Changed(
+                meta,
+                (Command<?>) codec.decode(encoded),
+                outcome instanceof String manifest
+                        ? replied(new Encoded(
+                                ofReply(serializers),
+                                manifest,
+                                pages.get(numbers[first + 5], command.length, ofReply(lengths))))
+                        : other(outcome));
+    }
+
+    private Changed.Outcome replied(Encoded value) {
+        try {
+            return new Changed.Replied(codec.decode(value));
+        } catch (Codec.CodecException undecodable) {
+            return new Changed.ReplyLost("The reply cannot be decoded: " + undecodable.getMessage());
+        }
+    }
+
+    private static Changed.Outcome other(Object reply) {
+        return reply instanceof Reply.Declined declined
+                ? new Changed.Rejected(declined.reason())
+                : new Changed.ReplyLost(((Reply.Unencodable) reply).why());
+    }
+
+    /**
+     * The commands from an index on, as many as fit into a batch.
+     *
+     * @param from at least {@link #oldest}
+     * @param countMax the most commands
+     * @param bytesEnough no more are added behind so many bytes
+     * @return the next commands in order; empty if none was folded there yet
+     */
+    List<Changed> from(long from, int countMax, long bytesEnough) {
+        int place = placeOf(from);
+        List<Changed> batch = new ArrayList<>(Math.min(countMax, count - place));
+        long taken = 0;
+        while (place < count && batch.size() < countMax && taken < bytesEnough) {
+            batch.add(at(place));
+            taken += sizeAt(place);
+            place++;
+        }
+        return batch;
+    }
+
+    /** The first place that holds an index of at least this one; {@link #count} if there is none. */
+    private int placeOf(long index) {
+        int low = 0;
+        int high = count;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (indexAt(middle) < index) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** All that was folded from this index on is remembered. */
+    long oldest() {
+        return oldest;
+    }
+
+    /** Whether this node folded what is at an index, as opposed to taking over a state that includes it. */
+    boolean folded(long index) {
+        return index > origin;
+    }
+
+    /** The index of the last command that was folded, or of the snapshot that was taken over since. */
+    long newest() {
+        return newest;
+    }
+
+    /** Whether a good part of it has been replaced since {@link #told}: time to tell who waits. */
+    boolean movesOn() {
+        return added > bytesMax / 4;
+    }
+
+    /** All who wait are told what is here. */
+    void told() {
+        added = 0;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** For how many commands there is room: each takes up some numbers, whether there is one or not. */
+    int room() {
+        return commands.length;
+    }
+}

@@ -1,0 +1,407 @@
+package io.murmuration.core.election;
+
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.ElectionRpc;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.ForkDetected;
+import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.HandOverStep;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The roles of figure 4 and the ways between them. Mutable through its desk. A follower has neither a campaign nor a
+ * leadership; a term is adopted before a role is looked at.
+ */
+final class RoleTransitions {
+    private final ElectionState state;
+    private final LeaderTracker leaderTracker;
+    private final VoteHandler voteHandler;
+    private final LastContacts contacts = new LastContacts();
+    private @Nullable Campaign campaign;
+    private @Nullable Leadership leadership;
+    private List<String> near = List.of();
+
+    RoleTransitions(ElectionState state) {
+        this.state = state;
+        this.leaderTracker = new LeaderTracker(state);
+        this.voteHandler = new VoteHandler(state, leaderTracker, () -> leadership != null);
+    }
+
+    void start(long now) {
+        voteHandler.start(now);
+        state.timer.reset(now);
+        state.fence(new FencePurpose.Term(), now);
+    }
+
+    void received(Peer from, ElectionRpc message, long now) {
+        contacts.heard(from, now);
+        if (message instanceof ElectionRpc.PreVote request) {
+            voteHandler.asked(from, request, now);
+        } else if (message instanceof ElectionRpc.RequestVote request) {
+            requestVote(from, request, now);
+        } else {
+            boolean raised = adoptIfHigher(message.term(), now, from.node());
+            inTerm(from, message, raised, now);
+        }
+    }
+
+    private void inTerm(Peer from, ElectionRpc message, boolean raised, long now) {
+        if (message instanceof ElectionRpc.PreVoteReply reply) {
+            agreed(from, Role.PRE_CANDIDATE, reply.granted() && reply.proposed() == state.term() + 1, now);
+        } else if (message instanceof ElectionRpc.VoteReply reply) {
+            agreed(from, Role.CANDIDATE, reply.granted() && reply.term() == state.term(), now);
+        } else if (message instanceof ElectionRpc.Heartbeat heartbeat) {
+            heartbeat(from, heartbeat, now);
+        } else if (message instanceof ElectionRpc.HeartbeatReply reply) {
+            heartbeatReply(from, reply, now);
+        } else if (message instanceof ElectionRpc.CampaignNow order) {
+            campaignNow(from, order, raised, now);
+        }
+    }
+
+    void fenced(long term, long attempt, EntryId last, Members members, boolean mayStand, long now) {
+        state.stalls.lastIs(last);
+        changeMembers(members, mayStand, now);
+        state.fences.answered(term, attempt).ifPresent(purpose -> decide(purpose, attempt, last, now));
+        leaderTracker.fenceMoved(now);
+    }
+
+    void leaderHeard(long term, String leader, long now) {
+        adoptIfHigher(term, now, leader);
+        if (term == state.term()) {
+            hear(leader, now);
+        }
+    }
+
+    void steppedDown(long term, long now) {
+        if (leadership != null && term == state.term()) {
+            stepDown(leadership, "its Log stopped leading", now);
+        }
+    }
+
+    void confirmRead(String asker, UUID life, long id, long index, long term, long now) {
+        if (leadership != null && term == state.term()) {
+            leadership.confirm(asker, life, id, index, now);
+        } else {
+            ReadIndexQueue.refuse(state, asker, life, id, ClientRpc.Refusal.NOT_LEADER, leaderTracker.leader());
+        }
+    }
+
+    void handOver(long term, HandOverStep step, long now) {
+        if (leadership != null && term == state.term()) {
+            leadership.handOver(step, now);
+        }
+    }
+
+    void suspendLease(long term, boolean suspended) {
+        if (leadership != null && term == state.term()) {
+            leadership.suspendLease(suspended);
+        }
+    }
+
+    /** A node that a dozing group relies on has fallen silent. */
+    void silent(String node, long since, long now) {
+        if (leadership != null) {
+            leadership.silent(node, since, now);
+        } else {
+            leaderTracker.silent(node, since, now);
+        }
+    }
+
+    /** The process of another node is gone. With leases its leader may have promised that nobody votes for T. */
+    void gone(String node, long now) {
+        if (leadership != null || state.settings.leases()) {
+            return;
+        }
+        long turnAt = leaderTracker.gone(node, now);
+        Campaign own = campaign;
+        if (Deadline.due(turnAt, now) && own != null && own.role() == Role.PRE_CANDIDATE) {
+            // Who refused it may know by now that the leader is gone.
+            own.askAgain(state);
+        } else if (Deadline.due(turnAt, now)) {
+            stand(now);
+        } else if (turnAt != Deadline.NEVER) {
+            state.timer.noLaterThan(turnAt);
+        }
+    }
+
+    /** The other nodes of which it matters whether their processes are gone. */
+    List<String> near() {
+        return near;
+    }
+
+    /** This node's Log or Machine has answered. */
+    void pulsed(long now) {
+        if (leadership != null) {
+            leadership.pulsed(now);
+        }
+    }
+
+    /** This node is being stopped: it hands leadership over, and stands for election no more. */
+    void retire(long now) {
+        state.retiring = true;
+        if (leadership != null) {
+            leadership.retire(now);
+            return;
+        }
+        leaderTracker.rouse(now);
+        campaign = null;
+        become("this node is being stopped");
+        state.emit(new Effect.Relieved());
+    }
+
+    /** When the next round of heartbeats is due. */
+    long beatAt() {
+        return leadership == null ? Deadline.NEVER : leadership.beatAt();
+    }
+
+    void beat(long now) {
+        if (leadership != null) {
+            leadership.startRound(now);
+        }
+    }
+
+    /** When a leader looks for its majority, and everyone else stands for election. */
+    long deadline() {
+        return leadership == null ? state.timer.deadline() : leadership.quorumCheckAt();
+    }
+
+    void deadlineReached(long now) {
+        if (leadership == null) {
+            stand(now);
+        } else if (!leadership.hasQuorum(now)) {
+            stepDown(leadership, "no majority has answered within the election time-out", now);
+        }
+    }
+
+    View view(long now) {
+        String leader = leaderTracker.leader();
+        String why =
+                leader != null ? null : NoLeaderReason.say(state, contacts, campaign, voteHandler.inGrace(now), now);
+        List<Heard> others = leadership == null ? List.of() : leadership.heard(now);
+        return new View(role(), state.term(), leader, why, state.stalls.health(now), others);
+    }
+
+    private void requestVote(Peer from, ElectionRpc.RequestVote request, long now) {
+        if (voteHandler.refusesAtOnce(request, now)) {
+            voteHandler.refuse(from);
+            return;
+        }
+        adoptIfHigher(request.term(), now, from.node());
+        state.fence(new FencePurpose.VoteOf(from, request), now);
+    }
+
+    /** Somebody answers this node's candidacy. An answer to another term, or to none, is not counted. */
+    private void agreed(Peer from, Role asked, boolean meant, long now) {
+        Campaign own = campaign == null ? null : campaign.as(asked);
+        if (own != null && meant) {
+            own.granted(from);
+            advance(own, now);
+        }
+    }
+
+    private void heartbeat(Peer from, ElectionRpc.Heartbeat heartbeat, long now) {
+        if (heartbeat.term() < state.term()) {
+            // Its sender may lead a later term by now, whose rounds began anew: it answers none of those.
+            state.reply(from, leaderTracker.replyTo(new ElectionRpc.Heartbeat(heartbeat.term(), 0), now));
+            return;
+        }
+        leaderTracker.doze(from, heartbeat, now);
+        hear(from.node(), now);
+        leaderTracker.answer(from, heartbeat, now);
+        state.askPulses(now);
+    }
+
+    private void heartbeatReply(Peer from, ElectionRpc.HeartbeatReply reply, long now) {
+        if (leadership != null && reply.term() == state.term()) {
+            leadership.answered(from, reply, now);
+        }
+    }
+
+    /**
+     * The leader of exactly this node's term hands over: no pre-vote, and stickiness does not hold (thesis 3.10). Not
+     * if the order is late: by then that leader leads on, and it would cost an election.
+     */
+    private void campaignNow(Peer from, ElectionRpc.CampaignNow order, boolean raised, long now) {
+        if (order.term() < state.term()) {
+            voteHandler.refuse(from);
+        } else if (!raised
+                && !state.retiring
+                && leadership == null
+                && state.mayStand
+                && leaderTracker.answeredWithinTimeout(order.round(), now)) {
+            run(true, from.node() + " hands over", now);
+        }
+    }
+
+    /** Log's position is known behind the fence of the current term: the attempt that waited for it goes on. */
+    private void decide(FencePurpose purpose, long attempt, EntryId last, long now) {
+        Campaign own = campaign;
+        if (purpose instanceof FencePurpose.PreVoteOf asked) {
+            if (voteHandler.decide(asked, last, now) && own != null && own.yieldsTo(asked, last, state)) {
+                campaign = null;
+                become(asked.asker().node() + " stands too");
+            }
+        } else if (purpose instanceof FencePurpose.VoteOf asked) {
+            if (voteHandler.decide(asked, last, now)) {
+                // "granting vote to candidate" is one of the two things that keep a follower from standing (figure 2).
+                state.timer.reset(now);
+                leaderTracker.leaderDown().voted(now);
+                campaign = null;
+                become("voted for " + asked.asker().node());
+            }
+        } else if (own != null && own.waitsFor(attempt)) {
+            if (!state.mayStand) {
+                campaign = null;
+                become("no longer votes");
+                return;
+            }
+            own.ask(state, last, state.members, now);
+            advance(own, now);
+        }
+    }
+
+    private void hear(String leader, long now) {
+        if (leadership != null) {
+            throw new ForkDetected(
+                    Halt.Fork.UNKNOWN,
+                    "At most one leader can be elected in a term, but this node and " + leader + " both lead term "
+                            + state.term() + ".");
+        }
+        leaderTracker.heard(leader, now);
+        leaderTracker.keepWaiting();
+        campaign = null;
+        become(leader + " leads");
+    }
+
+    boolean adoptIfHigher(long term, long now, String source) {
+        if (term <= state.term()) {
+            return false;
+        }
+        if (leadership != null) {
+            endLeadership(leadership, now);
+        }
+        campaign = null;
+        state.cast(state.ballots.current().advancedTo(term), now);
+        leaderTracker.forgetLeader(now);
+        become("a higher term came from " + source);
+        judgeAnew(now);
+        return true;
+    }
+
+    /** The term has risen while requests waited for the fence of a lower one. */
+    private void judgeAnew(long now) {
+        for (FencePurpose overtaken : state.fences.overtaken()) {
+            if (overtaken instanceof FencePurpose.PreVoteOf asked) {
+                voteHandler.asked(asked.asker(), asked.request(), now);
+            } else if (overtaken instanceof FencePurpose.VoteOf asked) {
+                requestVote(asked.asker(), asked.request(), now);
+            }
+        }
+    }
+
+    /**
+     * The timer has fired, or nobody leads any more. Only voters campaign, pre-vote first, always; and who was removed
+     * by an entry that is not known to be committed (§6), since it may be the only one that holds that entry and can
+     * win.
+     */
+    private void stand(long now) {
+        state.timer.reset(now);
+        leaderTracker.forgetLeader(now);
+        if (state.retiring || !state.mayStand || !state.ballots.settled() || state.fences.candidacyWaits()) {
+            return;
+        }
+        campaign = Campaign.forPreVotes(state.fence(new FencePurpose.Stand(), now), campaign);
+        become(
+                leaderTracker.leaderDown().known()
+                        ? "the process of the leader is gone"
+                        : "no leader was heard within the election time-out");
+    }
+
+    /** "To begin an election, a follower increments its current term and transitions to candidate state" (§5.2). */
+    private void run(boolean transfer, String why, long now) {
+        state.cast(state.ballots.current().advancedTo(state.term() + 1).castFor(state.self), now);
+        leaderTracker.leaderDown().voted(now);
+        leaderTracker.forgetLeader(now);
+        state.timer.reset(now);
+        campaign = null;
+        judgeAnew(now);
+        campaign = Campaign.forVotes(state.fence(new FencePurpose.Run(), now), transfer, now);
+        become(why);
+    }
+
+    private void advance(Campaign own, long now) {
+        if (!own.reached()) {
+            return;
+        }
+        if (own.role() == Role.PRE_CANDIDATE) {
+            run(false, "a majority would vote for it", now);
+            return;
+        }
+        campaign = null;
+        Leadership won = new Leadership(state, now);
+        leadership = won;
+        become("a majority voted for it");
+        leaderTracker.won();
+        won.startRound(now);
+    }
+
+    private void stepDown(Leadership ending, String why, long now) {
+        endLeadership(ending, now);
+        leaderTracker.forgetLeader(now);
+        become(why);
+    }
+
+    private void endLeadership(Leadership ending, long now) {
+        state.emit(new Effect.Resign(state.term()));
+        ending.end();
+        leadership = null;
+        state.timer.reset(now);
+        if (state.retiring) {
+            state.emit(new Effect.Relieved());
+        }
+    }
+
+    void changeMembers(Members members, boolean mayStand, long now) {
+        boolean same = state.informed && mayStand == state.mayStand && members.equals(state.members);
+        if (same) {
+            return;
+        }
+        state.informed = true;
+        state.mayStand = mayStand;
+        state.members = members;
+        near = state.settings.leases() ? List.of() : others(members);
+        contacts.meet(members, now);
+        if (leadership != null) {
+            leadership.membersChanged(now);
+        }
+        become("the members changed");
+    }
+
+    private List<String> others(Members members) {
+        return members.everyone()
+                .map(Peer::node)
+                .filter(node -> !node.equals(state.self.node()))
+                .distinct()
+                .toList();
+    }
+
+    private Role role() {
+        if (leadership != null) {
+            return Role.LEADER;
+        }
+        if (campaign != null) {
+            return campaign.role();
+        }
+        return state.mayStand || !state.informed ? Role.FOLLOWER : Role.LEARNER;
+    }
+
+    private void become(String why) {
+        state.report(role(), why);
+    }
+}

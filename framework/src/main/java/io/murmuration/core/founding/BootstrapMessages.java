@@ -1,0 +1,114 @@
+package io.murmuration.core.founding;
+
+import io.murmuration.core.model.Epoch;
+import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.Peer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What an operator is told of a node that does not belong to its group, each time with the way out. */
+final class BootstrapMessages {
+    private BootstrapMessages() {}
+
+    static String notFounded(String node, List<String> others) {
+        return "The group is not founded yet as far as " + node + " knows; it asks " + String.join(", ", others) + ".";
+    }
+
+    static String founding(List<String> missing) {
+        return missing.isEmpty()
+                ? "The group is being founded."
+                : "The group cannot be founded before every founding member has said that it is empty;"
+                        + " still missing: " + String.join(", ", missing)
+                        + ". Start them, or correct murmuration.members and murmuration.addresses, which are to be the"
+                        + " same on all nodes.";
+    }
+
+    static String notAdded(String node) {
+        return "The group exists without " + node + "; it waits to be added.";
+    }
+
+    static String lostDisk(Peer old, Peer self) {
+        String node = self.node();
+        return "The group knows " + old + ", but this disk belongs to " + self + ": the disk of " + node
+                + " was lost or replaced, or another process uses the name " + node + ". It never votes under"
+                + " its old identity, and the group goes on without it while a majority of the others runs."
+                + " Start " + node + " with its own data folder as it last was, never with an older copy,"
+                + " which would have forgotten votes and acknowledgements; or order members().replace(\"" + node
+                + "\"), and this disk takes the place of the lost one.";
+    }
+
+    static String anotherGroup(String node, UUID own, UUID other) {
+        return "Another group of this name exists: " + other + ", while " + node + " belongs to " + own
+                + ". Compare murmuration.members on all nodes.";
+    }
+
+    static String stranger(Peer known, Peer from) {
+        String node = from.node();
+        return "The group knows " + known + ", but " + from + " asks to take part: the disk of " + node
+                + " was lost or replaced, or two processes use the name " + node + ". It is not let in under that name"
+                + " unless members().replace(\"" + node + "\") is ordered.";
+    }
+
+    static String notBootstrapped(String node) {
+        return node + " has no data of this group and may not bootstrap it. If the group is new, start " + node
+                + " once with --bootstrap (murmuration.found = once). Otherwise start its members.";
+    }
+
+    static String otherGroup(String self, UUID own, String node, FoundingRpc.Knows other) {
+        return node + " belongs to another group of this name (" + other.group() + ", voters "
+                + String.join(", ", other.members().votingNodes()) + "), while " + self + " belongs to " + own
+                + ". One of them has the data directory or the addresses of another installation, or has"
+                + " bootstrapped again after losing its disk. Neither counts for the other.";
+    }
+
+    static String duplicate(String self, Halt.Duplicate duplicate, String token) {
+        return "This group was bootstrapped by mistake: another group of this name (" + duplicate.original()
+                + ", voters " + String.join(", ", duplicate.members().votingNodes()) + ") already has " + self
+                + " as a member, with an earlier disk. This replica serves nothing and keeps its data. Move its data"
+                + " directory away, start it with murmuration.found = never, and call members().replace(\"" + self
+                + "\"). To run it as a separate group instead, remove the others' addresses and restart it with"
+                + " murmuration.keep-history = " + token + ".";
+    }
+
+    static String fork(
+            String self,
+            Halt.Fork fork,
+            Map<String, FoundingRpc.Forked> reports,
+            @Nullable String continuedBy,
+            @Nullable String token) {
+        long to =
+                reports.values().stream().mapToLong(each -> each.last().index()).reduce(fork.from(), Math::max);
+        String logs = reports.entrySet().stream()
+                .map(each -> each.getKey() + " ends at " + each.getValue().last() + branch(each.getValue()))
+                .collect(Collectors.joining("; "));
+        String remedy = continuedBy != null
+                ? continuedBy
+                        + " continues the group without this node. Remove this replica's data, and add the node again."
+                : token == null
+                        ? "This node has no vote or no state. Choose another's history; then remove this"
+                                + " replica's data, and add it again."
+                        : "To keep the history of " + self + ", restart it with murmuration.keep-history = " + token
+                                + ", remove the data of the other replicas, and add them again.";
+        return String.format(
+                Locale.ROOT,
+                "The log has forked: members hold different histories from index %,d to %,d, as after a node is"
+                        + " restored from a copy. %s This replica serves nothing and keeps its data (%s). %s",
+                fork.from(),
+                to,
+                fork.evidence(),
+                logs,
+                remedy);
+    }
+
+    private static String branch(FoundingRpc.Forked report) {
+        return report.branch() == Epoch.NO_NONCE
+                ? ""
+                : " on branch " + HexFormat.of().toHexDigits((short) report.branch());
+    }
+}

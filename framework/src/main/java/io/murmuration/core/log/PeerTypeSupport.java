@@ -1,0 +1,65 @@
+package io.murmuration.core.log;
+
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Quorum;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Mutable. Which of the leader's types and type parts the other members lack, as far as they have announced: none,
+ * except during an upgrade of the application. No replica skips a committed entry, so a member stops at a command that
+ * it cannot decode.
+ */
+final class PeerTypeSupport {
+
+    private final Set<String> own;
+    private final Function<Encoded, Set<String>> partsOf;
+    private final Map<Peer, Set<String>> lacking = new HashMap<>();
+
+    PeerTypeSupport(LogSettings settings) {
+        this.own = CapabilityAnnouncement.of(settings).names();
+        this.partsOf = settings.capabilities().partsOf();
+    }
+
+    /** A member has announced the names that its version knows. */
+    void told(Peer peer, Set<String> names) {
+        Set<String> lacks = new HashSet<>();
+        for (String name : own) {
+            if (!names.contains(name) && lists(names, name)) {
+                lacks.add(name);
+            }
+        }
+        if (lacks.isEmpty()) {
+            lacking.remove(peer);
+        } else {
+            lacking.put(peer, lacks);
+        }
+    }
+
+    /** A part says nothing about a member that does not list its type: an older build, or the type was renamed. */
+    private static boolean lists(Set<String> names, String name) {
+        int separator = name.indexOf(Codec.PART_SEPARATOR);
+        return separator < 0 ? !names.isEmpty() : names.contains(name.substring(0, separator + 1));
+    }
+
+    /**
+     * Whether the members can decode a command: a majority, and every member that is responsive. One that is down may
+     * come back with another version, and must not block the group.
+     */
+    boolean carry(Members members, Encoded command, Predicate<Peer> responsive) {
+        if (lacking.isEmpty()) {
+            return true;
+        }
+        Set<String> used = partsOf.apply(command);
+        Predicate<Peer> able = peer -> Collections.disjoint(lacking.getOrDefault(peer, Set.of()), used);
+        return Quorum.reached(members, able) && members.everyone().allMatch(able.or(responsive.negate()));
+    }
+}

@@ -1,0 +1,266 @@
+package io.murmuration.actor.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.murmuration.Group;
+import io.murmuration.Indexed;
+import io.murmuration.Murmuration;
+import io.murmuration.NotAppliedException;
+import io.murmuration.Replica;
+import io.murmuration.Status;
+import io.murmuration.actor.replica.NodeMemoryBudget;
+import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.StoreRecord.EntriesAppended;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.persistence.journal.EventSeq;
+import org.apache.pekko.persistence.journal.ReadEventAdapter;
+import org.apache.pekko.persistence.testkit.PersistenceTestKitPlugin;
+import org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A group of one node, all its actors real, on Pekko's journal for tests and without remoting. */
+class GroupActorTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final AtomicInteger FAILURES = new AtomicInteger();
+
+    sealed interface Change extends Command<Long> {}
+
+    record Add(long amount) implements Change {}
+
+    record Poison() implements Change {}
+
+    @SuppressWarnings("ArrayRecordComponent") // Encoded, never compared.
+    record Pad(byte[] padding) implements Change {}
+
+    /** What replicas have started from: entries that were read, and the state that {@link Poison} met. */
+    private static final Queue<WeakReference<?>> ORIGINS = new ConcurrentLinkedQueue<>();
+
+    /** Made by Pekko. */
+    static final class Reading implements ReadEventAdapter {
+        @Override
+        public EventSeq fromJournal(Object event, String manifest) {
+            if (event instanceof EntriesAppended appended) {
+                appended.entries().forEach(entry -> ORIGINS.add(new WeakReference<>(entry)));
+            }
+            return EventSeq.single(event);
+        }
+    }
+
+    private final ActorTestKit kit = ActorTestKit.create(config());
+    private final Replica<Long> replica = Murmuration.get(kit.system()).start(group());
+
+    private static Config config() {
+        return ConfigFactory.parseString("murmuration { node = n1, members = [n1], election-timeout = 100 ms\n"
+                        + "all-groups-bytes-max = 1 MiB, tail-bytes-max = 0\n"
+                        + "journal-plugin = \"" + PersistenceTestKitPlugin.PluginId() + "\"\n"
+                        + "snapshot-plugin = \"" + PersistenceTestKitSnapshotPlugin.PluginId() + "\" }\n"
+                        + PersistenceTestKitPlugin.PluginId() + " { event-adapters.reading = \""
+                        + Reading.class.getName() + "\"\n"
+                        + "event-adapter-bindings { \"" + StoreRecord.class.getName() + "\" = reading } }\n"
+                        + "pekko.actor.provider = local\n"
+                        // One thread is enough for all but the Machine.
+                        + "pekko.actor.default-dispatcher.fork-join-executor { parallelism-min = 1\n"
+                        + "parallelism-max = 1 }")
+                .withFallback(PersistenceTestKitPlugin.config())
+                .withFallback(PersistenceTestKitSnapshotPlugin.config())
+                .withFallback(ConfigFactory.load());
+    }
+
+    private static Group<Long> group() {
+        return Group.of(
+                "alone",
+                StateMachine.startingFrom(0L)
+                        .fold(Add.class, (count, add) -> count + add.amount())
+                        .fold(Pad.class, (count, pad) -> count)
+                        .fold(Poison.class, (count, poison) -> {
+                            if (FAILURES.getAndDecrement() > 0) {
+                                throw new IllegalStateException("planted: this fold fails once");
+                            }
+                            ORIGINS.add(new WeakReference<>(count));
+                            // Replies are remembered: this one is an object of its own.
+                            return Long.sum(count, 0);
+                        })
+                        .covering(Change.class));
+    }
+
+    @AfterEach
+    void stop() {
+        kit.shutdownTestKit();
+    }
+
+    private static <T> T result(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+    }
+
+    @Test
+    void servesCommandsAndLinearizableReadsWithoutAnAddress() {
+        assertThat(result(replica.ask(new Add(5), PATIENCE))).isEqualTo(5);
+
+        assertThat(result(replica.readIndexed(count -> count, PATIENCE)).value())
+                .isEqualTo(5);
+        Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
+            Status status = result(replica.status());
+            assertThat(status.role()).isEqualTo("leader");
+            assertThat(status.why()).isNull();
+        });
+    }
+
+    @Test
+    void whatHangsInUsersCodeHangsInTheMachineAlone() throws InterruptedException {
+        result(replica.ask(new Add(5), PATIENCE));
+        CountDownLatch reading = new CountDownLatch(1);
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        CompletionStage<Indexed<Long>> hanging = replica.readLocal(count -> {
+            reading.countDown();
+            try {
+                mayEnd.await();
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+            return count;
+        });
+        reading.await();
+
+        assertThat(result(replica.status()).role()).isEqualTo("leader");
+
+        mayEnd.countDown();
+        assertThat(result(hanging).value()).isEqualTo(5);
+    }
+
+    /** The application's pool, which has one thread here: it may wait there for a database. */
+    @Test
+    void tellsItsStatusWhileThePoolOfAllActorsIsBlocked() throws InterruptedException {
+        result(replica.ask(new Add(5), PATIENCE));
+        CountDownLatch mayEnd = poolIsBlocked();
+
+        String role = result(replica.status()).role();
+
+        mayEnd.countDown();
+        assertThat(role).isEqualTo("leader");
+    }
+
+    private CountDownLatch poolIsBlocked() throws InterruptedException {
+        CountDownLatch blocked = new CountDownLatch(1);
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        kit.system().executionContext().execute(() -> {
+            blocked.countDown();
+            try {
+                mayEnd.await();
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        });
+        blocked.await();
+        return mayEnd;
+    }
+
+    @Test
+    void whoHearsThatThereWasNothingToStopMayStartIt() throws InterruptedException {
+        Murmuration node = Murmuration.get(kit.system());
+        CountDownLatch mayStop = poolIsBlocked();
+        CompletionStage<Replica<Long>> started =
+                node.stop("other").handle((stopped, none) -> node.start(Group.of("other", group().machine())));
+
+        mayStop.countDown();
+
+        assertThat(result(started).group()).isEqualTo("other");
+    }
+
+    /** By its own bounds alone it would take one for each 32 MiB. */
+    @Test
+    void takesASnapshotWhereTheMemoryOfAllGroupsIsScarce() {
+        Awaitility.await().atMost(PATIENCE).until(() -> {
+            result(replica.ask(new Pad(new byte[100 << 10]), PATIENCE));
+            return result(replica.status()).snapshot() > 0;
+        });
+    }
+
+    @Test
+    void startsAGroupOnce() {
+        assertThatThrownBy(() -> Murmuration.get(kit.system()).start(group()))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("already started");
+    }
+
+    @Test
+    void startsAnewFromItsStoreWhenAnActorFails() {
+        result(replica.ask(new Add(5), PATIENCE));
+        FAILURES.set(1);
+
+        result(replica.ask(new Poison(), PATIENCE));
+
+        assertThat(result(replica.ask(new Add(1), PATIENCE))).isEqualTo(6);
+        NodeMemoryBudget.Part third = NodeMemoryBudget.of(kit.system()).join();
+        Awaitility.await("its former Log and Machine keep nothing")
+                .atMost(PATIENCE)
+                .until(() -> third.adjust(1 << 20) == (1 << 20) / 3);
+    }
+
+    @Test
+    void keepsNothingOfWhatItStartedFrom() {
+        // No cache of Longs holds this one.
+        result(replica.ask(new Add(1_000_000), PATIENCE));
+        replica.requestSnapshot();
+        Awaitility.await().atMost(PATIENCE).until(() -> result(replica.status()).snapshot() > 0);
+        ORIGINS.clear();
+        FAILURES.set(1);
+        result(replica.ask(new Poison(), PATIENCE));
+        assertThat(ORIGINS).hasSizeGreaterThan(1);
+
+        replica.requestSnapshot();
+
+        Awaitility.await("the log has dropped what the snapshot holds, and nobody else keeps it")
+                .atMost(PATIENCE)
+                .until(() -> {
+                    System.gc();
+                    return ORIGINS.stream().allMatch(origin -> origin.refersTo(null));
+                });
+    }
+
+    @Test
+    void tellsWhoStartsItThatTheNodeHasTooLittleMemoryForGroups() {
+        Config little =
+                ConfigFactory.parseString(NodeMemoryBudget.KEY + " = 1 KiB").withFallback(config());
+        ActorTestKit other = ActorTestKit.create(little);
+
+        assertThatThrownBy(() -> Murmuration.get(other.system()).start(group()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(NodeMemoryBudget.KEY);
+        other.shutdownTestKit();
+    }
+
+    @Test
+    void endsWithItsGatewayAndSaysSo() {
+        result(replica.ask(new Add(5), PATIENCE));
+        ActorRef<Object> gateway = ActorRefResolver.get(kit.system())
+                .resolveActorRef("pekko://" + kit.system().name() + "/system/murmuration/alone~/gateway");
+        assertThat(Murmuration.get(kit.system()).failed()).isEmpty();
+
+        Adapter.toClassic(kit.system()).stop(Adapter.toClassic(gateway));
+
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(Murmuration.get(kit.system()).failed()).containsExactly("alone"));
+        assertThatThrownBy(() -> result(replica.ask(new Add(1), PATIENCE)))
+                .hasCauseInstanceOf(NotAppliedException.Closed.class);
+    }
+}

@@ -1,0 +1,134 @@
+package io.murmuration.core.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.client.PendingCommand.Batch;
+import io.murmuration.core.model.Deadline;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Backlog and what is in flight, as {@link CommandTracker} has them, against trees that say the same slowly. */
+class CommandBacklogTest {
+    private static final int RETRY_AFTER = 400;
+
+    private final CommandBacklog backlog = new CommandBacklog();
+    private final SendWindow inFlight = new SendWindow(1_000_000_000, Crowd.NONE);
+    private final TreeMap<Long, PendingCommand> all = new TreeMap<>();
+    private final TreeMap<Long, PendingCommand> unsent = new TreeMap<>();
+    private final TreeMap<Request, PendingCommand> deadlines = new TreeMap<>(Request.BY_DEADLINE);
+    private long lastNumber;
+    private long nextSerial = 1;
+    private long nextBatch = 1;
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void holdsWhatTreesHold(int seed) {
+        Random random = new Random(seed);
+
+        for (int now = 0; now < 20_000; now++) {
+            step(random, now);
+
+            assertThat(backlog.size()).as("seed %d, step %d", seed, now).isEqualTo(all.size());
+            assertThat(backlog.isEmpty()).isEqualTo(all.isEmpty());
+            assertThat(backlog.lowestOr(nextSerial)).isEqualTo(all.isEmpty() ? nextSerial : all.firstKey());
+            assertThat(backlog.oldest())
+                    .isSameAs(all.isEmpty() ? null : all.firstEntry().getValue());
+            assertThat(backlog.bytes())
+                    .isEqualTo(all.values().stream()
+                            .mapToLong(command -> command.command.size())
+                            .sum());
+            assertThat(backlog.nextToExpire())
+                    .isSameAs(
+                            deadlines.isEmpty() ? null : deadlines.firstEntry().getValue());
+            assertThat(backlog.someLeft()).isEqualTo(all.values().stream().anyMatch(command -> command.session != 0));
+            assertThat(unsent()).as("seed %d, step %d", seed, now).isEqualTo(List.copyOf(unsent.values()));
+            long serial = Math.max(0, nextSerial - random.nextInt(3_300));
+            assertThat(backlog.bySerial(serial)).isSameAs(all.get(serial));
+            assertThat(inFlight.retryAt() == Deadline.NEVER).isEqualTo(all.size() == unsent.size());
+        }
+    }
+
+    private void step(Random random, long now) {
+        int dice = random.nextInt(100);
+        if (dice < 60) {
+            for (int i = random.nextInt(8);
+                    i > 0 && nextSerial - backlog.lowestOr(nextSerial) <= 3 * CommandTracker.WINDOW;
+                    i--) {
+                long patience = random.nextInt(10) == 0 ? random.nextInt(2_000) : 1_000;
+                add(new PendingCommand(
+                        new Request(++lastNumber, now, now + patience),
+                        Driver.commandOf(random.nextInt(100)),
+                        nextSerial++));
+            }
+        } else if (dice < 75) {
+            List<PendingCommand> some =
+                    unsent().stream().limit(1 + random.nextInt(64)).toList();
+            if (!some.isEmpty()) {
+                inFlight.depart(new Batch(nextBatch++, now, RETRY_AFTER), some);
+                for (PendingCommand command : some) {
+                    command.session = 1;
+                    unsent.remove(command.serial);
+                }
+            }
+        } else if (dice < 80) {
+            // Some of what is on its way is refused.
+            List<PendingCommand> refused = all.values().stream()
+                    .filter(command -> command.batch != null && random.nextInt(8) == 0)
+                    .toList();
+            for (PendingCommand command : refused) {
+                inFlight.land(command);
+                sendAgain(command);
+            }
+        } else if (dice < 98) {
+            // Mostly the first ones, as a leader answers.
+            List<PendingCommand> open = new ArrayList<>(all.values());
+            int from = random.nextInt(20) == 0 && !open.isEmpty() ? random.nextInt(open.size()) : 0;
+            open.stream().skip(from).limit(random.nextInt(32)).forEach(this::remove);
+        } else if (random.nextInt(4) == 0) {
+            inFlight.landAll();
+            backlog.sendAllAgain();
+            unsent.putAll(all);
+        } else if (random.nextInt(10) == 0) {
+            assertThat(backlog.removeAll()).isEqualTo(List.copyOf(all.values()));
+            inFlight.landAll();
+            all.clear();
+            unsent.clear();
+            deadlines.clear();
+            nextSerial = 1;
+        }
+        inFlight.overdue(now).forEach(this::sendAgain);
+    }
+
+    private void sendAgain(PendingCommand command) {
+        backlog.sendAgain(command);
+        unsent.put(command.serial, command);
+    }
+
+    private void add(PendingCommand command) {
+        backlog.add(command);
+        all.put(command.serial, command);
+        unsent.put(command.serial, command);
+        deadlines.put(command.request, command);
+    }
+
+    private void remove(PendingCommand command) {
+        inFlight.land(command);
+        backlog.remove(command);
+        all.remove(command.serial);
+        unsent.remove(command.serial);
+        deadlines.remove(command.request);
+    }
+
+    private List<PendingCommand> unsent() {
+        List<PendingCommand> waiting = new ArrayList<>();
+        for (@Nullable PendingCommand next = backlog.firstUnsent(); next != null; next = backlog.unsentAfter(next)) {
+            waiting.add(next);
+        }
+        return waiting;
+    }
+}

@@ -1,0 +1,95 @@
+package io.murmuration.core.log;
+
+import static io.murmuration.core.log.Logs.entries;
+import static io.murmuration.core.log.Logs.id;
+import static io.murmuration.core.log.Logs.peer;
+import static io.murmuration.core.log.Logs.propose;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.SnapshotRpc.Held;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** What a log gives back where the memory of its node is scarce. */
+class LogMemoryPolicyTest {
+    private static final long SIZE = Logs.entry(1, 1).size();
+    private static final long T = Logs.T.toNanos();
+    private static final int ENTRIES = 100;
+
+    /** A follower that has applied all of its entries, and keeps them all. */
+    private final ReplicatedLog log = Logs.committed(
+            entries(1, LongStream.generate(() -> 1).limit(ENTRIES).toArray()), ENTRIES, 1 << 20);
+
+    private static Held held(long index) {
+        return new Held(new SnapshotId(peer("f"), index, 7), id(index, 1), 1_000);
+    }
+
+    @Test
+    void asksForASnapshotOnceAndThenKeepsAQuarterOfItsShare() {
+        List<Effect> first = log.share(40 * SIZE, false, 0);
+        List<Effect> again = log.share(40 * SIZE, false, 1);
+        log.compact(held(ENTRIES), 2);
+        List<Effect> then = log.share(40 * SIZE, false, 3);
+
+        assertThat(first).containsExactly(new Effect.TakeSnapshot());
+        assertThat(again).isEmpty();
+        assertThat(then).singleElement().isInstanceOf(Effect.Write.class);
+        assertThat(log.base()).isEqualTo(id(ENTRIES - 10, 1));
+    }
+
+    @Test
+    void asksAgainWhenNoSnapshotHasCome() {
+        log.share(40 * SIZE, false, 0);
+
+        assertThat(log.share(40 * SIZE, false, Leader.ASK_TIMEOUTS * T)).containsExactly(new Effect.TakeSnapshot());
+    }
+
+    @Test
+    void leavesALogAloneThatKeepsToHalfOfItsShare() {
+        log.compact(held(ENTRIES), 0);
+
+        assertThat(log.share(2 * ENTRIES * SIZE, true, 1)).isEmpty();
+        assertThat(log.bytes()).isEqualTo(ENTRIES * SIZE);
+    }
+
+    /** Others may fill the node's memory for long: who keeps to its share is not to be refused for ever. */
+    @Test
+    void givesBackBeforeALeaderWouldRefuse() {
+        log.compact(held(ENTRIES), 0);
+
+        log.share(ENTRIES * SIZE, true, 1);
+
+        assertThat(log.bytes()).isEqualTo(ENTRIES / 4 * SIZE);
+    }
+
+    @Test
+    void asksForNoSnapshotThatWouldFreeNothing() {
+        log.compact(held(ENTRIES), 0);
+        log.share(40 * SIZE, false, 1);
+
+        assertThat(log.share(SIZE, false, 2)).noneMatch(Effect.TakeSnapshot.class::isInstance);
+    }
+
+    @Test
+    void aLeaderRefusesWhatExceedsItsShareOnlyWhileThatIsStrict() {
+        ReplicatedLog leader = Logs.leader(1, List.of(), new ArrayList<>());
+        Moment now = new Moment(0, 1_000);
+
+        leader.share(1, true, 0);
+        List<Effect> strict = leader.propose(Logs.GATEWAY, propose(1, 2 << 20, 1), now);
+        assertThat(leader.view(0).room().shared()).isTrue();
+        leader.share(Long.MAX_VALUE, false, 0);
+        assertThat(leader.view(0).room().shared()).isFalse();
+        List<Effect> free = leader.propose(Logs.GATEWAY, propose(2, 2 << 20, 1), now);
+
+        assertThat(strict)
+                .filteredOn(Effect.Answer.class::isInstance)
+                .extracting(effect -> ((ClientRpc.Refused) ((Effect.Answer) effect).message()).refusal())
+                .containsExactly(ClientRpc.Refusal.OVERLOADED);
+        assertThat(free).containsExactly(new Effect.FlushSoon());
+    }
+}

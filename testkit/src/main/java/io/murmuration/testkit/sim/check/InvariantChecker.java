@@ -1,0 +1,226 @@
+package io.murmuration.testkit.sim.check;
+
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.election.Role;
+import io.murmuration.core.model.ElectionRpc;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.HandOverStep;
+import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.StoreRecord;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Meta;
+import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.node.Message;
+import io.murmuration.testkit.sim.node.SimCall;
+import io.murmuration.testkit.sim.node.SimGroup;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.SimObserver;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Hands what happens to those who check it: votes and terms, logs and disks, outcomes and reads. */
+public final class InvariantChecker implements SimObserver {
+    private final CallLog callers;
+    private final Consumer<SimCall> orders;
+    private final ConfigurationTracker configurations;
+    private final ElectionChecker elections;
+    private final LogChecker logs;
+    private final OutcomeChecker outcomes;
+    private final @Nullable LeadershipChecker leadership;
+    private final HeartbeatBatchChecker heartbeatBatches = new HeartbeatBatchChecker();
+    private final QuiescenceChecker quiescence;
+    private final ActivationChecker activations;
+
+    /** By node: the commit index in its journal when its replica started. */
+    private final Map<String, Long> recoveredCommit = new HashMap<>();
+
+    public InvariantChecker(SimGroup group, QuiescenceChecker quiescence, CallLog callers, Consumer<SimCall> orders) {
+        this(group, quiescence, callers, orders, null);
+    }
+
+    /** @param leadership knows by when somebody else must lead, in worlds where that can be known */
+    public InvariantChecker(
+            SimGroup group,
+            QuiescenceChecker quiescence,
+            CallLog callers,
+            Consumer<SimCall> orders,
+            @Nullable LeadershipChecker leadership) {
+        this.leadership = leadership;
+        this.callers = callers;
+        this.orders = orders;
+        this.configurations = new ConfigurationTracker(group);
+        this.elections = new ElectionChecker(group, configurations);
+        this.logs = new LogChecker(group, elections, configurations);
+        this.outcomes = new OutcomeChecker(group, callers);
+        this.quiescence = quiescence;
+        this.activations = new ActivationChecker(group, configurations);
+    }
+
+    /** The highest index that any node knows to be committed. */
+    public long committed() {
+        return logs.committed();
+    }
+
+    public boolean founded() {
+        return logs.founded();
+    }
+
+    /** How many terms had a leader. */
+    public long leaders() {
+        return elections.leaders();
+    }
+
+    @Override
+    public void says(SimNode node, String other, ElectionRpc message) {
+        elections.says(node, other, message);
+        if (leadership != null && message instanceof ElectionRpc.CampaignNow) {
+            leadership.handsOver(node);
+        }
+        heartbeatBatches.says(node, other, message);
+    }
+
+    @Override
+    public void says(SimNode node, String other, LogRpc message) {
+        logs.says(node, message);
+        activations.says(node, message);
+    }
+
+    @Override
+    public void heard(SimNode node, Message.Wire wire) {
+        logs.requireOwn(node, wire.group(), wire);
+        heartbeatBatches.heard(node, wire);
+    }
+
+    @Override
+    public void became(SimNode node, Role role, long term) {
+        elections.became(node, term);
+        if (leadership != null) {
+            leadership.became(node, role);
+        }
+    }
+
+    @Override
+    public void handsOver(SimNode node, HandOverStep step) {
+        if (leadership != null && step instanceof HandOverStep.Chosen) {
+            leadership.handsOver(node);
+        }
+    }
+
+    @Override
+    public void won(SimNode node, long term) {
+        elections.won(node, term);
+    }
+
+    @Override
+    public void leads(SimNode node, EntryId last) {
+        logs.leads(node, last);
+    }
+
+    @Override
+    public void writes(SimNode node, StoreRecord record) {
+        logs.writes(node, record);
+        activations.writes(node, record);
+    }
+
+    @Override
+    public void taken(SimNode node, Image<?> image) {
+        outcomes.taken(node, image);
+    }
+
+    @Override
+    public void durable(SimNode node, List<StoreRecord> records) {
+        elections.durable(node, records);
+        logs.durable(node, records);
+    }
+
+    public ConfigurationTracker configurations() {
+        return configurations;
+    }
+
+    @Override
+    public void inForce(SimNode node, Members members) {
+        configurations.changed(node, members);
+    }
+
+    @Override
+    public void wiped(SimNode node) {
+        elections.wiped(node);
+        logs.wiped(node);
+    }
+
+    @Override
+    public void recovered(SimNode node, Recovered recovered) {
+        logs.requireOwn(node, recovered.group(), recovered);
+        elections.recovered(node, recovered);
+        logs.recovered(node, recovered);
+        recoveredCommit.put(node.name(), recovered.metadata().commit());
+    }
+
+    @Override
+    public void committed(SimNode node, List<Entry> entries) {
+        logs.committed(node, entries);
+        activations.committed(entries);
+    }
+
+    @Override
+    public void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
+        outcomes.folded(node, command, meta, before, result);
+    }
+
+    @Override
+    public void ended(SimCall call) {
+        if (call.order != null) {
+            orders.accept(call);
+            return;
+        }
+        outcomes.ended(call);
+        if (call.status == SimCall.Status.OK && call.command != null) {
+            logs.requireDurable(call.index, "caller " + call.caller + " was told that " + call + " took effect");
+        }
+        callers.ended(call);
+    }
+
+    @Override
+    public void read(SimNode node, SimCall call, Object state, long applied) {
+        outcomes.read(call, state, applied);
+        if (applied < recoveredCommit.getOrDefault(node.name(), 0L)) {
+            throw Invariant.COMMIT_SURVIVES.violatedBy(node.name() + " reads at index " + applied
+                    + " after restarting with " + recoveredCommit.get(node.name()) + " committed.");
+        }
+    }
+
+    public QuiescenceChecker quiescence() {
+        return quiescence;
+    }
+
+    @Override
+    public void dozes(SimNode node, List<String> nodes) {
+        quiescence.dozes(node, nodes);
+    }
+
+    @Override
+    public void silent(SimNode node) {
+        quiescence.silent(node);
+    }
+
+    @Override
+    public void ended(SimNode node) {
+        quiescence.ended(node);
+    }
+
+    @Override
+    public void stepped(SimNode node) {
+        quiescence.stepped(node);
+        outcomes.stepped();
+        logs.stepped(node);
+        activations.stepped(node);
+        configurations.stepped(node);
+    }
+}

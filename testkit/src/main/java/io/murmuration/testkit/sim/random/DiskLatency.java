@@ -1,0 +1,73 @@
+package io.murmuration.testkit.sim.random;
+
+import io.murmuration.testkit.sim.node.ActorKind;
+import io.murmuration.testkit.sim.node.FaultProfile;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.node.StalledActors;
+
+/** How long disks take for what they are asked for. Mutable. */
+public final class DiskLatency {
+    private final FaultProfile profile;
+    private final StalledActors stalled;
+    private final SimRandom random;
+    private final SimRandom slowness;
+    private final long[] slowUntil;
+    private long syncDelay;
+
+    /**
+     * Disks of one world.
+     *
+     * @param random is drawn from for each sync
+     * @param slowness is drawn from only while a disk is steadily slow
+     */
+    DiskLatency(FaultProfile profile, StalledActors stalled, int nodes, SimRandom random, SimRandom slowness) {
+        this.profile = profile;
+        this.stalled = stalled;
+        this.random = random;
+        this.slowness = slowness;
+        this.slowUntil = new long[nodes];
+    }
+
+    /** From now on each sync takes one to two and a half election time-outs. */
+    void slow(SimNode node, long until) {
+        slowUntil[node.number()] = Math.max(slowUntil[node.number()], until);
+    }
+
+    /** Every sync of the whole run takes this many nanoseconds longer. */
+    public void delaySyncs(long nanos) {
+        syncDelay = nanos;
+    }
+
+    public long syncDelay() {
+        return syncDelay;
+    }
+
+    long sync(SimNode node, long now, boolean calm) {
+        long lasting = syncDelay + profile.sync / 2 + random.around(profile.sync);
+        if (!calm && random.chance(profile.slowSync)) {
+            lasting += random.around(profile.timeout);
+        }
+        if (!calm && slowUntil[node.number()] > now) {
+            lasting += slowness.between(profile.timeout, 2 * profile.timeout + profile.timeout / 2);
+        }
+        return lasting + stalled.rest(node, ActorKind.STORE, now);
+    }
+
+    boolean fails(boolean calm) {
+        return !calm && random.chance(profile.failingSync);
+    }
+
+    /** What a thread beside the disk's takes for a snapshot. */
+    long aside(SimNode node, long now, boolean calm) {
+        long lasting = profile.sync + random.around(10 * FaultProfile.MILLI);
+        if (!calm && random.chance(profile.slowSync)) {
+            lasting += random.nextLong(2 * profile.timeout);
+        }
+        return lasting + stalled.rest(node, ActorKind.STORE, now);
+    }
+
+    long recovery() {
+        return profile.sync + random.around(10 * FaultProfile.MILLI);
+    }
+}

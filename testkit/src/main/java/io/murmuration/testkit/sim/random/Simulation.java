@@ -1,0 +1,443 @@
+package io.murmuration.testkit.sim.random;
+
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.Workload;
+import io.murmuration.testkit.sim.node.ActorKind;
+import io.murmuration.testkit.sim.node.Environment;
+import io.murmuration.testkit.sim.node.Event;
+import io.murmuration.testkit.sim.node.FaultProfile;
+import io.murmuration.testkit.sim.node.Message;
+import io.murmuration.testkit.sim.node.NodeLimits;
+import io.murmuration.testkit.sim.node.SimCall;
+import io.murmuration.testkit.sim.node.SimGroup;
+import io.murmuration.testkit.sim.node.SimHost;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.node.StalledActors;
+import io.murmuration.testkit.sim.node.Trace;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The world of one seed: an agenda of what will happen, virtual time, and everything around the nodes and the groups on
+ * them that can go wrong. Mutable, for one thread. Two runs of one seed are the same, event by event, in every process
+ * and on every JDK.
+ */
+public final class Simulation {
+    /** So many election time-outs are given to each step of the recovery after the last fault. */
+    static final int RECOVERY = 20;
+
+    private final FaultProfile profile;
+    private final GroupProfile among;
+    private final LeadershipProfile leadership;
+    private final List<RunningGroup> groups = new ArrayList<>();
+    private final List<SimNode> replicas = new ArrayList<>();
+    private final PriorityQueue<Event> agenda = new PriorityQueue<>();
+    private final SimNetwork network;
+    private final FaultInjector injector;
+    private final StalledActors stalled;
+    private final DiskLatency disks;
+    private final StallInjector stalls;
+    private final IdlePeriods idlePeriods;
+    private final RollingUpgrades upgrades;
+    private final Trace trace;
+    private final SimRandom mailboxes;
+    private final SimRandom drifts;
+    private final SimRandom ends;
+    private final SimRandom strays;
+    private final SimRandom incidents;
+    private final long[] localAt;
+    private final long[] pausedUntil;
+    private long now;
+    private long order;
+    private long steps;
+    private boolean calm;
+
+    /** @param wanted how many groups there are to be, or 0 for a number that is drawn */
+    public Simulation(
+            SimGroup named, int wanted, Set<Fault> allowed, int callers, Workload workload, long seed, Trace trace) {
+        SimRandom root = new SimRandom(seed);
+        this.trace = trace;
+        long timeout = named.electionTimeout().toNanos();
+        SimRandom aside = new SimRandom(~seed + 2);
+        this.leadership = new LeadershipProfile(allowed, named.names().size(), timeout, aside.split());
+        this.profile =
+                new FaultProfile(leadership.others(allowed), named.names().size(), timeout, root.split());
+        this.among = new GroupProfile(wanted, timeout, profile.faults.isEmpty(), new SimRandom(~seed + 3));
+        profile.faults.addAll(leadership.faults);
+        SimRandom upgrading = new SimRandom(~seed + 5);
+        profile.drawLater(leadership.others(allowed), upgrading);
+        this.incidents = new SimRandom(~seed + 6);
+        if (!profile.faults.isEmpty() || allowed.size() < Fault.values().length) {
+            profile.drawIncident(leadership.others(allowed), among.count == 1, incidents);
+        }
+        this.upgrades = new RollingUpgrades(this, named.names().size(), upgrading);
+        SimGroup first = named.foundedBy(profile.founders(named.names().size(), new SimRandom(~seed)));
+        int nodes = first.names().size();
+        this.network = new SimNetwork(nodes, among.count, profile, root.split(), new SimRandom(seed ^ 0x57415953));
+        this.mailboxes = root.split();
+        this.drifts = root.split();
+        this.stalled = new StalledActors(nodes * among.count, timeout / 5);
+        this.disks = new DiskLatency(profile, stalled, nodes, drifts, aside.split());
+        this.ends = root.split();
+        this.injector = new FaultInjector(
+                this, profile, root.split(), new NodeDownHints(this, allowed, new SimRandom(~seed + 4)));
+        SimRandom ordering = new SimRandom(~seed + 1);
+        groups.add(new RunningGroup(
+                this,
+                0,
+                among.count > 1 ? first.named(GroupProfile.name(0)) : first,
+                new RunningGroup.Crowd(callers, profile.crowd),
+                workload,
+                root.split(),
+                ordering));
+        for (int number = 0; number < nodes; number++) {
+            SimRandom own = root.split();
+            groups.get(0).settle(new SimHost(number, own), own);
+        }
+        for (int place = 1; place < among.count; place++) {
+            SimGroup neighbour = among.neighbour(place, first, profile);
+            RunningGroup group = new RunningGroup(
+                    this, place, neighbour, among.crowd(callers), workload, among.split(), among.split());
+            nodes().forEach(node -> group.settle(node.host(), among.split()));
+            groups.add(group);
+        }
+        groups.forEach(group -> replicas.addAll(group.nodes()));
+        this.stalls = new StallInjector(this, leadership, stalled, disks, aside.split());
+        this.idlePeriods = new IdlePeriods(this, injector, among, among.split(), among.split());
+        this.strays = among.split();
+        this.localAt = new long[replicas.size() * ActorKind.COUNT * ActorKind.COUNT];
+        this.pausedUntil = new long[nodes];
+    }
+
+    // ---- the run
+
+    /** Faults for so long, then peace, and then what must hold. */
+    public void run(long nanos) {
+        for (SimNode node : nodes()) {
+            node.clock().drift(profile.driftPpm == 0 ? 0 : drifts.between(-profile.driftPpm, profile.driftPpm), now);
+            startLater(node, drifts.around(profile.timeout));
+        }
+        group().codec().weigh(profile.weight);
+        group().codec().simulate(profile.has(Fault.UPGRADE), profile.has(Fault.MUTABLE_STATE));
+        groups.get(0).clients().begin();
+        injector.begin();
+        groups.get(0).operators().begin();
+        groups.subList(1, groups.size()).forEach(RunningGroup::begin);
+        stalls.begin();
+        idlePeriods.begin();
+        upgrades.begin();
+        goOnUntil(nanos);
+        RecoveryChecker.demand(this);
+    }
+
+    /** What an operator does to the recovered group, if this run has an incident. */
+    public void runIncident() {
+        OperatorIncident.run(this, incidents);
+    }
+
+    void goOnUntil(long time) {
+        while (!agenda.isEmpty() && agenda.peek().at() <= time) {
+            Event event = agenda.remove();
+            try {
+                step(event);
+            } catch (Violation violation) {
+                SimNode node = event.node();
+                throw several() && node != null
+                        ? ViolationReports.inGroup(node.group().name(), violation)
+                        : violation;
+            }
+        }
+        now = Math.max(now, time);
+    }
+
+    private void step(Event event) {
+        now = Math.max(now, event.at());
+        SimNode node = event.node();
+        if (node != null && pausedUntil[node.number()] > now && !(event.message() instanceof Event.Deed)) {
+            agenda.add(event.postponed(pausedUntil[node.number()]));
+            return;
+        }
+        if (node != null && event.to() != null && stalled.holds(node, event.to(), event.life(), now)) {
+            agenda.add(event.keptFor(node.lifeOf(event.to()), now + stalled.rest(node, event.to(), now)));
+            return;
+        }
+        steps++;
+        try {
+            if (event.message() instanceof Event.Deed deed) {
+                if (!deed.what().isEmpty()) {
+                    trace.add(steps, event);
+                }
+                deed.act().run();
+            } else if (node != null) {
+                deliver(event, node);
+            }
+        } catch (Environment.Crash crash) {
+            kill(
+                    Objects.requireNonNull(node, "Only nodes perform effects."),
+                    "died between two effects",
+                    ends.around(FaultProfile.SECOND));
+        } catch (RuntimeException thrown) {
+            ViolationReports.handle(this, node, thrown);
+        }
+        if (node != null) {
+            node.environment().observer().stepped(node);
+        }
+    }
+
+    private void deliver(Event event, SimNode node) {
+        ActorKind to = Objects.requireNonNull(event.to());
+        boolean meant = event.life() == Event.ANY_LIFE || event.life() == node.lifeOf(to);
+        if (!meant || !node.hears(to)) {
+            if (event.message() instanceof Message.Asked asked) {
+                node.end(asked.call(), SimCall.Status.UNKNOWN, 0, "the process died before it was asked");
+            }
+            return;
+        }
+        trace.add(steps, event);
+        if (event.message() instanceof Event.Ring ring) {
+            if (node.armed(to, ring.local())) {
+                node.wake(to);
+            }
+        } else {
+            node.receive(to, event.message());
+        }
+    }
+
+    // ---- what nodes need
+
+    public long now() {
+        return now;
+    }
+
+    void post(SimNode node, ActorKind from, ActorKind to, Object message) {
+        int channel = (node.slot() * ActorKind.COUNT + from.slot()) * ActorKind.COUNT + to.slot();
+        long at = now + mailboxes.nextLong(calm ? 20 * FaultProfile.MICRO : profile.step);
+        if (!calm && mailboxes.chance(profile.late)) {
+            at += mailboxes.around(20 * FaultProfile.MILLI);
+        }
+        localAt[channel] = Math.max(localAt[channel], at);
+        add(localAt[channel], node, node.lifeOf(to), from.word(), to, message);
+    }
+
+    void transmit(SimNode node, ActorKind from, String other, ActorKind to, Message.Wire message) {
+        SimNode receiver = groups.get(node.place()).node(other);
+        String sender = (from == ActorKind.HEARTBEATS ? node.name() : node.label()) + "/" + from.word();
+        long at = network.arrival(node, from, receiver, to, now);
+        if (at == SimNetwork.LOST) {
+            return;
+        }
+        add(at, receiver, Event.ANY_LIFE, sender, to, message);
+        long again = network.secondArrival(at);
+        // Pekko delivers at most once, and "not applied" may be said of a refused proposal only because of that.
+        boolean doubles = !(message.body() instanceof ClientRpc.Propose);
+        if (again != SimNetwork.LOST && doubles) {
+            add(again, receiver, Event.ANY_LIFE, sender, to, message);
+        }
+        if (!calm && message.group() != null && strays.chance(among.stray)) {
+            SimNode neighbour = strays.pick(groups).node(other);
+            if (neighbour != receiver && to != ActorKind.GROUP) {
+                add(at, neighbour, Event.ANY_LIFE, sender, to, message);
+            }
+        }
+    }
+
+    void wake(SimNode node, ActorKind actor, long local) {
+        long due = node.clock().when(local, now);
+        long at = (due + among.tick - 1) / among.tick * among.tick
+                + mailboxes.nextLong(several() ? 5 * FaultProfile.MICRO : 100 * FaultProfile.MICRO);
+        add(at, node, node.lifeOf(actor), null, actor, new Event.Ring(local));
+    }
+
+    void sync(SimNode node) {
+        long lasting = disks.sync(node, now, calm);
+        boolean fails = disks.fails(calm);
+        later(node, ActorKind.CALLER, lasting, fails ? " fails to sync" : " has synced", () -> {
+            if (fails && !calm) {
+                kill(node, "a failed sync", ends.around(FaultProfile.SECOND));
+            } else {
+                node.host().synced();
+            }
+        });
+    }
+
+    void recover(SimNode node) {
+        later(node, ActorKind.STORE, disks.recovery(), " has read its journal", () -> {
+            if (node.disk().full()) {
+                // Reading ends with a sync of what was read.
+                recover(node);
+            } else {
+                node.recovered();
+            }
+        });
+    }
+
+    void startAnew(SimNode node) {
+        later(node, ActorKind.STORE, 200 * FaultProfile.MILLI, " starts its replica anew", node::begin);
+    }
+
+    void askAgain(SimNode node) {
+        long pause = node.group().electionTimeout().toNanos() / 2;
+        later(node, ActorKind.STORE, pause, " asks again", () -> node.receive(ActorKind.GROUP, new Message.AskAgain()));
+    }
+
+    void beforeEffect(SimNode node) {
+        if (!calm && ends.chance(profile.crashBetweenEffects)) {
+            throw new Environment.Crash();
+        }
+    }
+
+    void aside(SimNode node, String what, Runnable end) {
+        later(node, ActorKind.CALLER, disks.aside(node, now, calm), " " + what, end);
+    }
+
+    NodeLimits limits() {
+        return profile.limits;
+    }
+
+    private void add(
+            long at, @Nullable SimNode node, long life, @Nullable String from, @Nullable ActorKind to, Object message) {
+        agenda.add(new Event(at, order++, node, life, from, to, message));
+    }
+
+    /** The world does something by itself, after a while. */
+    void later(long nanos, String what, Runnable act) {
+        add(now + nanos, null, Event.ANY_LIFE, null, null, new Event.Deed(what, act));
+    }
+
+    /** Something happens to one life of a node's replica, or of its process. */
+    void later(SimNode node, ActorKind life, long nanos, String what, Runnable act) {
+        long meant = node.lifeOf(life);
+        add(now + nanos, node, meant, null, null, new Event.Deed(node.label() + what, () -> {
+            if (node.up() && node.lifeOf(life) == meant) {
+                act.run();
+            }
+        }));
+    }
+
+    // ---- what can happen to nodes
+
+    void kill(SimNode node, String why, long down) {
+        if (!node.up()) {
+            return;
+        }
+        int unsynced = node.host().unsynced();
+        int kept = (int) ends.between(0, unsynced);
+        trace(node.name() + " dies: " + why + ", " + kept + " of " + unsynced
+                + " records that were not synced are kept");
+        node.host().crash(kept);
+        injector.died(node);
+        startLater(node, down);
+    }
+
+    private void startLater(SimNode node, long down) {
+        later(down, node.name() + " starts", () -> {
+            if (!node.up()) {
+                pausedUntil[node.number()] = 0;
+                node.host().start();
+            }
+        });
+    }
+
+    void pause(SimNode node, long lasting) {
+        trace(node.name() + " stands still for " + lasting / FaultProfile.MILLI + " ms");
+        pausedUntil[node.number()] = Math.max(pausedUntil[node.number()], now + lasting);
+    }
+
+    /** No more faults: what was cut is whole, what was down starts, what stands still goes on by itself. */
+    void calm() {
+        trace("peace: no more faults");
+        calm = true;
+        injector.calm();
+        groups.forEach(RunningGroup::calm);
+        network.calm();
+        stalls.calm();
+        idlePeriods.calm();
+        upgrades.calm();
+        replicas.forEach(replica -> replica.disk().full(false));
+        nodes().stream().filter(node -> !node.up()).forEach(node -> node.host().start());
+    }
+
+    /** When all that was held up by faults has arrived: what waited for the end of a cut or a pause. */
+    long settled() {
+        long paused = Arrays.stream(pausedUntil).max().orElse(0);
+        return Math.max(paused, Math.max(network.lastArrival(), stalled.last()));
+    }
+
+    // ---- what is seen from outside
+
+    /** The first group: where there is one only, this is it. */
+    SimGroup group() {
+        return groups.get(0).group();
+    }
+
+    public List<RunningGroup> groups() {
+        return groups;
+    }
+
+    boolean several() {
+        return among.count > 1;
+    }
+
+    public FaultProfile profile() {
+        return profile;
+    }
+
+    /** The replicas of the first group: one on each machine. */
+    List<SimNode> nodes() {
+        return groups.get(0).nodes();
+    }
+
+    /** The replicas of all groups. */
+    List<SimNode> replicas() {
+        return replicas;
+    }
+
+    LeadershipProfile leadership() {
+        return leadership;
+    }
+
+    public DiskLatency disks() {
+        return disks;
+    }
+
+    StalledActors stalled() {
+        return stalled;
+    }
+
+    StallInjector stalls() {
+        return stalls;
+    }
+
+    IdlePeriods idlePeriods() {
+        return idlePeriods;
+    }
+
+    RollingUpgrades upgrades() {
+        return upgrades;
+    }
+
+    SimNetwork network() {
+        return network;
+    }
+
+    /** How many faults there were, without lost and late messages. */
+    public long faults() {
+        return injector.count() + idlePeriods.stopped() + stalls.count();
+    }
+
+    public long steps() {
+        return steps;
+    }
+
+    void trace(String what) {
+        trace.add(steps, now, what);
+    }
+}

@@ -1,0 +1,66 @@
+package io.murmuration.testkit.sim.random;
+
+import io.murmuration.core.apply.Diverged;
+import io.murmuration.core.model.ForkDetected;
+import io.murmuration.core.model.LostPatience;
+import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.node.EventFormatter;
+import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.Trace;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Turns a failed simulation step into a {@link Violation} that has the context needed to investigate it. */
+public final class ViolationReports {
+    private ViolationReports() {}
+
+    /** Handles an exception that production also expects from a core, and rethrows any other as a violation. */
+    static void handle(Simulation simulation, @Nullable SimNode node, RuntimeException thrown) {
+        if (node == null) {
+            throw thrown;
+        }
+        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+            if (cause instanceof Violation violation) {
+                // The checker of a fold runs inside it, so its finding arrives as a failure of the fold.
+                throw violation;
+            }
+        }
+        if (thrown instanceof ForkDetected detected) {
+            node.halt(detected.fork());
+            return;
+        }
+        boolean expected =
+                thrown instanceof Diverged && node.environment().observer().hasForked();
+        if (!expected && !(thrown instanceof LostPatience)) {
+            throw new Violation("CORE", String.valueOf(thrown.getMessage()), thrown);
+        }
+        simulation.trace(node.name() + " stops its replica: " + thrown.getMessage());
+        node.stopReplica(String.valueOf(thrown.getMessage()));
+    }
+
+    /** Adds the name of the group. */
+    static Violation inGroup(String group, Violation violation) {
+        return new Violation(violation.invariant(), "Group " + group + ": " + violation.getMessage(), violation);
+    }
+
+    /** Adds the seed, the settings of the run, its faults and its last events. */
+    public static Violation report(Violation violation, long seed, String run, Simulation simulation, Trace trace) {
+        List<String> lines = new ArrayList<>();
+        lines.add("Seed " + seed + ", step " + simulation.steps() + ", " + EventFormatter.seconds(simulation.now())
+                + " s: " + violation.invariant());
+        Invariant invariant = Invariant.named(violation.invariant());
+        if (invariant != null) {
+            lines.add("  must hold: " + invariant.sentence());
+        }
+        lines.add("  but:       " + violation.getMessage());
+        lines.add("  run:       " + run);
+        lines.add("  faults:    " + simulation.profile().faults);
+        lines.add("The last events:");
+        lines.add(Trace.heading());
+        lines.addAll(trace.last());
+        lines.add("");
+        return new Violation(violation.invariant(), String.join(System.lineSeparator(), lines), violation);
+    }
+}
