@@ -72,6 +72,8 @@ final class ArchitectureTest {
             .definedBy(ACTOR + ".cbor")
             .layer("codec")
             .definedBy(ACTOR + ".codec")
+            .layer("driver")
+            .definedBy(ACTOR + ".driver")
             .layer("format")
             .definedBy(ACTOR + ".format")
             .layer("transport")
@@ -96,22 +98,34 @@ final class ArchitectureTest {
             .mayOnlyAccessLayers("cbor")
             .whereLayer("messages")
             .mayOnlyAccessLayers("dispatch")
+            .whereLayer("driver")
+            .mayOnlyAccessLayers("messages")
             .whereLayer("format")
             .mayOnlyAccessLayers("messages")
             .whereLayer("transport")
-            .mayOnlyAccessLayers("dispatch", "messages", "format")
+            .mayOnlyAccessLayers("dispatch", "messages", "driver", "format")
             .whereLayer("status")
             .mayOnlyAccessLayers("messages")
             .whereLayer("watch")
             .mayOnlyAccessLayers("messages")
             .whereLayer("gateway")
-            .mayOnlyAccessLayers("dispatch", "cbor", "messages", "transport", "status", "watch")
+            .mayOnlyAccessLayers("dispatch", "cbor", "messages", "driver", "transport", "status", "watch")
             .whereLayer("replica")
-            .mayOnlyAccessLayers("dispatch", "messages", "format", "transport")
+            .mayOnlyAccessLayers("dispatch", "messages", "driver", "format", "transport")
             .whereLayer("group")
-            .mayOnlyAccessLayers("dispatch", "codec", "messages", "transport", "gateway", "replica")
+            .mayOnlyAccessLayers("dispatch", "codec", "messages", "driver", "transport", "gateway", "replica")
             .whereLayer("released names")
             .mayNotBeAccessedByAnyLayer();
+
+    @ArchTest
+    static final ArchRule driversUseNeitherPekkoNorAClock = noClasses()
+            .that()
+            .resideInAPackage(ACTOR + ".driver")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("org.apache.pekko..", "scala..", "com.typesafe.."))
+            .orShould()
+            .accessTargetWhere(callsAnyOf("java.lang.System", Set.of("currentTimeMillis", "nanoTime")))
+            .because("the simulator runs them too");
 
     @ArchTest
     static final ArchRule machineImportsTheJdkOnly = classes()
@@ -210,8 +224,8 @@ final class ArchitectureTest {
     static final ArchRule whatAnErrorHasInterruptedHandlesNothingMore = classes()
             .that(named(
                     ACTOR + ".gateway.Gateway",
-                    ACTOR + ".group.GroupActor$Life",
-                    ACTOR + ".replica.SnapshotsActor$Keeper",
+                    ACTOR + ".group.ReplicaActors",
+                    ACTOR + ".replica.SnapshotsActor$Persistent",
                     ACTOR + ".replica.StoreActor$Writer"))
             .should()
             .callMethodWhere(callsAnyOf(ACTOR + ".dispatch.FatalErrorGuard", Set.of("of"))

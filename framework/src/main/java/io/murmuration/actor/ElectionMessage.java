@@ -82,12 +82,8 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
      */
     record HandOver(long term, HandOverStep step) implements Local {}
 
-    /**
-     * This node is being stopped: hand leadership over if you lead, and stand no more.
-     *
-     * @param replyTo told when nothing is left to wait for
-     */
-    record Retire(ActorRef<GroupMessage> replyTo) implements Local {}
+    /** This node is being stopped: hand leadership over if you lead, and stand no more. */
+    record Retire() implements Local {}
 
     /**
      * Machine's answer to a {@link MachineMessage.Pulse}.

@@ -11,8 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What is said to a Gateway. What it says to itself is in its own file. */
+/** The messages of a gateway. */
 public interface GatewayMessage {
+    /** From the gateway to itself: send the requests that have accumulated. */
+    record Flush() implements GatewayMessage {}
+
+    /** The gateway's timer has fired. */
+    record Wake() implements GatewayMessage {}
+
     /**
      * Election says who leads, as far as this node knows.
      *

@@ -13,8 +13,8 @@ public interface GroupMessage {
     /** Throw the state of this replica away and take another member's. */
     record Reseed() implements GroupMessage {}
 
-    /** Time to ask the other founders again. */
-    record AskAgain() implements GroupMessage {}
+    /** Half an election timeout has passed: repeat the questions that other nodes have not answered. */
+    record Tick() implements GroupMessage {}
 
     /**
      * The Log, which leads, wants to know the incarnation of a node: answered with {@link LogMessage.Met}.
@@ -44,8 +44,11 @@ public interface GroupMessage {
      */
     record LevelIs(int level) implements GroupMessage {}
 
+    /** The replica must stop and read its journal again. */
+    record Restart(String why) implements GroupMessage {}
+
     /** The pause after a failure is over. */
-    record StartAnew() implements GroupMessage {}
+    record BackoffEnded() implements GroupMessage {}
 
     /** Leadership was handed over, or need not or cannot be: go on with the stop. */
     record Relieved() implements GroupMessage {}
@@ -57,7 +60,7 @@ public interface GroupMessage {
     record CommitNoted() implements GroupMessage {}
 
     /** A graceful stop has waited long enough for Election and Log. */
-    record FarewellTimeout() implements GroupMessage {}
+    record ShutdownTimeout() implements GroupMessage {}
 
     /**
      * Election has found or lost a leader.

@@ -127,12 +127,8 @@ public sealed interface LogMessage
      */
     record OtherGroups(List<Notice> notices) implements Local {}
 
-    /**
-     * The replica is about to stop: hand the commit index to the Store.
-     *
-     * @param replyTo is sent {@link GroupMessage.CommitNoted}
-     */
-    record NoteCommit(ActorRef<GroupMessage> replyTo) implements Local {}
+    /** The replica is about to stop: write the commit index. Answered with {@link GroupMessage.CommitNoted}. */
+    record NoteCommit() implements Local {}
 
     /**
      * A member reports the deletion of the group.

@@ -1,9 +1,5 @@
 package io.murmuration.actor;
 
-import io.murmuration.core.founding.Founding;
-import io.murmuration.core.model.FoundingRpc;
-import io.murmuration.core.model.Peer;
-import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -26,14 +22,4 @@ public record ReplicaRefs(
         ActorRef<SnapshotsMessage> snapshots,
         ActorRef<GatewayMessage> gateway,
         ActorRef<GroupMessage> group)
-        implements ElectionMessage, LogMessage, MachineMessage, StoreMessage, SnapshotsMessage {
-    /** Another node has said something about founding: the Log, which may want to let it in, is told who it is. */
-    public void heard(Founding founding, Peer from, FoundingRpc rpc) {
-        Optional<Peer> met = founding.met(from, rpc);
-        if (met.isPresent()) {
-            log.tell(new LogMessage.Met(met.get()));
-        } else if (rpc instanceof FoundingRpc.Knows known) {
-            log.tell(new LogMessage.Strays(from.node(), known.group()));
-        }
-    }
-}
+        implements ElectionMessage, LogMessage, MachineMessage, StoreMessage, SnapshotsMessage {}

@@ -3,6 +3,7 @@ package io.murmuration.actor;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import java.util.List;
@@ -39,6 +40,11 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
         public Seed {
             others = List.copyOf(others);
         }
+
+        /** The request of a replica whose journal continues a snapshot that it has lost. */
+        public static Seed of(Recovered journal, Peer self) {
+            return new Seed(journal.base().index(), journal.members().othersThan(self));
+        }
     }
 
     /**
@@ -51,10 +57,16 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
     /**
      * The Machine has taken a snapshot. Answered with {@link TakeEnded}; until then it takes no other.
      *
-     * @param image what the Machine is at {@code last}, wrapped in {@code SnapshotCoder.Paused} if folding is paused
+     * @param image what the Machine is at {@code last}, wrapped in {@code SnapshotsMessage.Paused} if folding is paused
      * @param last the last entry that is included
      */
     record Take(Object image, EntryId last) implements Local {}
+
+    /** An image whose state is mutable, and is not folded into until {@link Resume}. */
+    record Paused(Object image) {}
+
+    /** The timer has fired. */
+    record Wake() implements Local {}
 
     /** Somebody on this node wants a snapshot. */
     record Requested() implements Local {}

@@ -3,7 +3,6 @@ package io.murmuration.actor.gateway;
 import io.murmuration.GroupSettings;
 import io.murmuration.MembersView;
 import io.murmuration.NotAppliedException;
-import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GatewayMessage.Asked;
 import io.murmuration.actor.GroupMessage;
@@ -17,6 +16,8 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.FatalErrorGuard;
 import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.actor.driver.ClientDriver;
+import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.status.StatusActor;
 import io.murmuration.actor.transport.ChunkSize;
 import io.murmuration.actor.transport.OutboundRoutes;
@@ -28,11 +29,11 @@ import io.murmuration.core.client.Failure;
 import io.murmuration.core.client.Request;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Peer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -46,19 +47,14 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The way of all commands and reads of one group on this node: performs what {@link Client} decides. It outlives the
  * replica and is not restarted: each of its lives has sessions of its own. Callers' stages are completed by
  * {@link CompletionDispatcher}.
  */
-public final class Gateway extends AbstractBehavior<GatewayMessage> implements Effect.Port {
-    /** What has been asked is to be sent. */
-    private record Flush() implements GatewayMessage {}
-
-    /** The time that the core asked to be woken at has come. */
-    private record Wake() implements GatewayMessage {}
-
+public final class Gateway extends AbstractBehavior<GatewayMessage> implements ClientDriver.Host {
     /** The Machine has carried out these reads. */
     private record ReadsDone(long handedOver, List<Long> numbers) implements GatewayMessage {}
 
@@ -76,10 +72,11 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
     private final GroupSettings settings;
     private final ResultTranslator replies;
     private final OutboundRoutes routes;
-    private final @Nullable RemoteQueryHandler desk;
+    private final @Nullable RemoteQueryHandler remoteQueries;
     private final ActorRef<GroupMessage> parent;
     private final TimerScheduler<GatewayMessage> timers;
     private final Client client;
+    private final ClientDriver driver;
     private final CompletionDispatcher completions;
     private final Subscriptions subscriptions = new Subscriptions();
 
@@ -88,9 +85,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
     private final Long2ObjectHashMap<PendingResult> queries = new Long2ObjectHashMap<>();
     private final CompletableFuture<String> stopped;
     private long lastNumber;
-    private long wakeSetTo = Long.MAX_VALUE;
 
-    private @Nullable UUID id;
     private @Nullable ReplicaRefs replica;
     private MachineActivity activity = new MachineActivity(System::nanoTime);
     private boolean leads;
@@ -121,7 +116,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
         this.settings = settings;
         this.replies = new ResultTranslator(group, codec);
         this.routes = routes;
-        this.desk = answering == null
+        this.remoteQueries = answering == null
                 ? null
                 : new RemoteQueryHandler(
                         node,
@@ -134,6 +129,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
                 group, node, settings.founders(), settings.electionTimeout(), settings.gatewayBytesMax());
         this.client = new Client(known.among(BusyGroups.of(context.getSystem())), new SecureRandom());
         client.recovering(answering != null);
+        this.driver = new ClientDriver(group, node, client, this);
     }
 
     /**
@@ -167,27 +163,19 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
         return newReceiveBuilder()
                 .onMessage(GatewayMessage.Mail.class, this::onMail)
                 .onMessage(Wire.class, this::onWire)
-                .onMessage(Flush.class, flush -> perform(client.flush(System.nanoTime())))
+                .onMessage(GatewayMessage.Flush.class, this::drive)
                 .onMessage(ReadsDone.class, this::onReadsDone)
                 .onMessage(Decoded.class, this::onDecoded)
                 .onMessage(ReportDelays.class, this::onReportDelays)
-                .onMessage(
-                        GatewayMessage.AskThese.class,
-                        these -> perform(client.members(these.nodes(), System.nanoTime())))
-                .onMessage(Wake.class, this::onWake)
-                .onMessage(ElectionMessage.Gone.class, gone -> perform(client.gone(gone.node(), System.nanoTime())))
                 .onMessage(GatewayMessage.LeaderIs.class, this::onLeaderIs)
                 .onMessage(WatchMessage.class, subscriptions::on)
                 .onMessage(GatewayMessage.ReplicaUp.class, this::onReplicaUp)
-                .onMessage(GatewayMessage.GroupIs.class, this::onGroupIs)
-                .onMessage(
-                        GatewayMessage.MembersAre.class,
-                        are -> perform(client.membersAre(are.members(), System.nanoTime())))
                 .onMessage(GatewayMessage.ReplicaDown.class, this::onReplicaDown)
                 .onMessage(GatewayMessage.AskStatus.class, this::onAskStatus)
                 .onMessage(GatewayMessage.RequestSnapshot.class, this::onRequestSnapshot)
                 .onMessage(GatewayMessage.Reseed.class, this::onReseed)
                 .onMessage(GatewayMessage.Close.class, this::onClose)
+                .onAnyMessage(this::drive)
                 .onSignal(PostStop.class, signal -> onStop())
                 .build();
     }
@@ -214,7 +202,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
             commands.put(request.number(), asked.outcome());
             effects = client.order(request, ((GatewayMessage.Orders) asked).order(), now);
         }
-        effects.forEach(effect -> effect.to(this));
+        driver.perform(effects);
     }
 
     private Behavior<GatewayMessage> onReadsDone(ReadsDone done) {
@@ -224,12 +212,12 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
 
     /** A query has no effect, so that one of an unknown group may be refused, and the asker need not wait. */
     private void serve(Wire wire, ClientRpc.Query query) {
-        UUID known = id;
-        if (desk == null || replica == null || known == null) {
+        UUID known = driver.groupId();
+        if (remoteQueries == null || replica == null || known == null) {
             RemoteQueryHandler.refuse(node, routes, wire, query, why);
         } else {
             ActorRef<GatewayMessage> self = getContext().getSelf();
-            desk.serve(
+            remoteQueries.serve(
                     known,
                     wire.from().node(),
                     query,
@@ -270,46 +258,30 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
             routes.told(wire.from().node(), place.address());
             return this;
         }
+        UUID id = driver.groupId();
         if (wire.body() instanceof ClientRpc.Query query && (id == null || id.equals(wire.group()))) {
             serve(wire, query);
             return perform(List.of());
         }
-        if (id == null || !id.equals(wire.group()) || !(wire.body() instanceof ClientRpc answer)) {
-            getContext().getLog().debug("[{}/{}] dropped (not of this group) from={}", group, node, wire.from());
-            return this;
-        }
-        return perform(client.received(wire.from().node(), answer, System.nanoTime()));
+        return drive(wire);
     }
 
-    private Behavior<GatewayMessage> onWake(Wake wake) {
-        wakeSetTo = Long.MAX_VALUE;
-        return perform(client.wake(System.nanoTime()));
-    }
-
-    /** The last word of an Election may come when its replica has been stopped, and nobody would take it back. */
     private Behavior<GatewayMessage> onLeaderIs(GatewayMessage.LeaderIs news) {
-        if (replica == null) {
-            return this;
+        if (replica != null) {
+            leads = node.equals(news.leader());
+            subscriptions.leaderIs(news.term(), news.leader());
         }
-        leads = node.equals(news.leader());
-        subscriptions.leaderIs(news.term(), news.leader());
-        return perform(client.leaderIs(news.term(), news.leader(), System.nanoTime()));
+        return drive(news);
     }
 
     private Behavior<GatewayMessage> onReplicaUp(GatewayMessage.ReplicaUp up) {
-        boolean another = id != null && !id.equals(up.group());
-        id = up.group();
         replica = up.refs();
         activity = up.activity();
         leads = false;
         subscriptions.up(up.refs().machine());
-        return perform(client.up(another, System.nanoTime()));
-    }
-
-    private Behavior<GatewayMessage> onGroupIs(GatewayMessage.GroupIs known) {
-        boolean another = id != null && !id.equals(known.group());
-        id = known.group();
-        return perform(client.known(another, System.nanoTime()));
+        driver.replicaUp(up.group());
+        completions.tell();
+        return this;
     }
 
     private Behavior<GatewayMessage> onReplicaDown(GatewayMessage.ReplicaDown down) {
@@ -318,11 +290,11 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
         why = down.why();
         trouble = role.equals("stopped") ? why : trouble;
         subscriptions.down();
-        client.recovering(role.equals("recovering"));
-        return perform(client.down(down.why(), System.nanoTime()));
+        return drive(down);
     }
 
     private Behavior<GatewayMessage> onAskStatus(GatewayMessage.AskStatus ask) {
+        UUID id = driver.groupId();
         if (replica == null || id == null) {
             StatusReplies parts = StatusReplies.down(group, id, settings, role, why, settings.founders());
             ask.parts().complete(parts);
@@ -349,11 +321,11 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
         stopping = close.why();
         subscriptions.close(close.why());
         // What is open fails when it has stopped.
-        return close.ends() ? Behaviors.stopped() : perform(client.close(close.why(), System.nanoTime()));
+        return close.ends() ? Behaviors.stopped() : drive(close);
     }
 
     private Behavior<GatewayMessage> onStop() {
-        client.close(stopping, System.nanoTime()).forEach(effect -> effect.to(this));
+        driver.perform(client.close(stopping, System.nanoTime()));
         // Left over only if this actor failed between a decision and its effect: what was decided then is not known
         // here.
         commands.values().forEach(open -> completions.decided(open, replies::interrupted));
@@ -370,42 +342,49 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
 
     // ---- effects
 
-    private Behavior<GatewayMessage> perform(List<Effect> effects) {
-        for (Effect effect : effects) {
-            effect.to(this);
-        }
+    private Behavior<GatewayMessage> drive(GatewayMessage message) {
+        driver.receive(message);
         completions.tell();
-        // The one timer is moved only if it would ring too late: ringing early is cheaper than being moved at each
-        // command.
-        long at = client.wakeAt();
-        if (at != Long.MAX_VALUE && (wakeSetTo == Long.MAX_VALUE || at - wakeSetTo < 0)) {
-            long now = System.nanoTime();
-            long wait = Math.min(Math.max(0, at - now), WAIT_MAX_NANOS);
-            wakeSetTo = now + wait;
-            timers.startSingleTimer(new Wake(), Duration.ofNanos(wait));
-        }
+        return this;
+    }
+
+    private Behavior<GatewayMessage> perform(List<Effect> effects) {
+        driver.perform(effects);
+        driver.updateTimer();
+        completions.tell();
         return this;
     }
 
     @Override
-    public void send(Effect.Send send) {
-        Wire wire = new Wire(id, new Peer(node, send.rpc().life()), send.rpc());
-        if (replica != null && send.node().equals(node)) {
-            replica.log().tell(wire);
-        } else {
-            routes.log(send.node()).tell(wire);
-        }
+    public long nanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public void startTimer(long deadline) {
+        long wait = Math.min(Math.max(0, deadline - nanos()), WAIT_MAX_NANOS);
+        timers.startSingleTimer(new GatewayMessage.Wake(), Duration.ofNanos(wait));
+    }
+
+    @Override
+    public Logger log() {
+        return getContext().getLog();
+    }
+
+    @Override
+    public void send(Endpoint endpoint, String to, Wire wire) {
+        routes.send(endpoint, to, wire);
+    }
+
+    @Override
+    public void toLog(Wire wire) {
+        Objects.requireNonNull(replica).log().tell(wire);
     }
 
     @Override
     public void answer(Effect.Answer answer) {
         trouble = "";
         completions.decided(commands.remove(answer.number()), caller -> replies.command(answer, caller));
-    }
-
-    @Override
-    public void sendQuery(Effect.SendQuery send) {
-        routes.gateway(send.node()).tell(new Wire(id, new Peer(node, send.rpc().life()), send.rpc()));
     }
 
     @Override
@@ -438,10 +417,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
     }
 
     @Override
-    public void query(Effect.Query query) {
-        if (replica == null) {
-            return;
-        }
+    public void read(Effect.Query query) {
         MachineActivity machine = activity;
         MachineActivity.Sample handedOver = machine.sample();
         List<PendingRead> asked = new ArrayList<>(query.numbers().size());
@@ -454,7 +430,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
         }
         ReadsDone done = new ReadsDone(query.handedOver(), query.numbers());
         CompletionDispatcher readers = completions.forAnotherThread();
-        replica.machine().tell(new MachineMessage.Read(query.index(), (state, applied) -> {
+        Objects.requireNonNull(replica).machine().tell(new MachineMessage.Read(query.index(), (state, applied) -> {
             MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
             try {
                 asked.forEach(read -> read.carryOut(state, applied, readers));
@@ -467,12 +443,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements E
     }
 
     @Override
-    public void flushSoon(Effect.FlushSoon flush) {
-        getContext().getSelf().tell(new Flush());
-    }
-
-    @Override
-    public void report(Effect.Report report) {
-        getContext().getLog().info("[{}/{}] {}", group, node, report.sentence());
+    public void flushSoon() {
+        getContext().getSelf().tell(new GatewayMessage.Flush());
     }
 }

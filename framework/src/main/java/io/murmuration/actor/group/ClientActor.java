@@ -112,11 +112,11 @@ public final class ClientActor {
     private Behavior<GroupMessage> begin() {
         gateway.tell(new GatewayMessage.ReplicaDown("client", "The group is being looked for."));
         timers.startTimerWithFixedDelay(
-                new GroupMessage.AskAgain(), settings.electionTimeout().dividedBy(2));
+                new GroupMessage.Tick(), settings.electionTimeout().dividedBy(2));
         look();
         return Behaviors.receive(GroupMessage.class)
                 .onMessage(Wire.class, this::on)
-                .onMessage(GroupMessage.AskAgain.class, again -> look())
+                .onMessage(GroupMessage.Tick.class, again -> look())
                 .onMessage(
                         GroupMessage.Stop.class,
                         stop -> GracefulShutdown.end(gateway, "The client of group " + group + " is being stopped."))

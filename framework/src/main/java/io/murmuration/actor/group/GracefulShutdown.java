@@ -46,7 +46,6 @@ final class GracefulShutdown {
     /**
      * Waits until the replica does not lead, or need not wait for that.
      *
-     * @param self the GroupActor
      * @param replica its actors; null if they do not run yet
      * @param electionTimeout T
      * @param timers the GroupActor's
@@ -54,7 +53,6 @@ final class GracefulShutdown {
      * @param ended what is done if an actor of the replica ends meanwhile
      */
     static Behavior<GroupMessage> of(
-            ActorRef<GroupMessage> self,
             @Nullable ReplicaRefs replica,
             Duration electionTimeout,
             TimerScheduler<GroupMessage> timers,
@@ -63,19 +61,19 @@ final class GracefulShutdown {
         if (replica == null) {
             return then.get();
         }
-        replica.election().tell(new ElectionMessage.Retire(self));
+        replica.election().tell(new ElectionMessage.Retire());
         Duration patience = electionTimeout.multipliedBy(2);
-        timers.startSingleTimer(new GroupMessage.FarewellTimeout(), patience.compareTo(LIMIT) < 0 ? patience : LIMIT);
+        timers.startSingleTimer(new GroupMessage.ShutdownTimeout(), patience.compareTo(LIMIT) < 0 ? patience : LIMIT);
         return Behaviors.receive(GroupMessage.class)
                 .onMessage(GroupMessage.Relieved.class, relieved -> {
-                    replica.log().tell(new LogMessage.NoteCommit(self));
+                    replica.log().tell(new LogMessage.NoteCommit());
                     return Behaviors.same();
                 })
                 .onMessage(GroupMessage.CommitNoted.class, noted -> {
-                    timers.cancel(new GroupMessage.FarewellTimeout());
+                    timers.cancel(new GroupMessage.ShutdownTimeout());
                     return then.get();
                 })
-                .onMessage(GroupMessage.FarewellTimeout.class, late -> then.get())
+                .onMessage(GroupMessage.ShutdownTimeout.class, late -> then.get())
                 .onMessage(StoreMessage.Failed.class, failed -> then.get())
                 .onMessage(SnapshotsMessage.Failed.class, failed -> then.get())
                 .onSignal(Terminated.class, ended::apply)

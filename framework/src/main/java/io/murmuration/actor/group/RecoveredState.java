@@ -10,7 +10,6 @@ import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.StartingPoint;
@@ -74,12 +73,5 @@ record RecoveredState(
         };
         core.serveReadsFrom(point.recovered().commit());
         return core;
-    }
-
-    /** What Snapshots is told when the Machine has no state. */
-    SnapshotsMessage.Seed seed(Peer self) {
-        Recovered recovered = point.recovered();
-        return new SnapshotsMessage.Seed(
-                recovered.base().index(), recovered.members().othersThan(self));
     }
 }

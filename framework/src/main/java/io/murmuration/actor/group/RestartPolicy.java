@@ -1,6 +1,5 @@
 package io.murmuration.actor.group;
 
-import io.murmuration.actor.GatewayMessage;
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.ForkDetected;
@@ -10,8 +9,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ChildFailed;
-import org.apache.pekko.actor.typed.Terminated;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,22 +23,6 @@ public final class RestartPolicy {
             + " without it while a majority of the others runs.";
 
     private RestartPolicy() {}
-
-    /**
-     * Stops the whole group on this node if it is its Gateway that has ended: callers wait there, and a replica without
-     * one would vote and lead, and serve nobody.
-     *
-     * @param group the group's name
-     * @param gateway its Gateway
-     * @param ended what has ended
-     */
-    static void requireGateway(String group, ActorRef<GatewayMessage> gateway, Terminated ended) {
-        if (ended.getRef().path().equals(gateway.path())) {
-            throw new IllegalStateException("The Gateway of " + group + " has ended"
-                    + (ended instanceof ChildFailed failed ? " (" + failed.cause() + ")" : "")
-                    + "; the group stops on this node. Restart this node.");
-        }
-    }
 
     /**
      * Says what a replica failed with.

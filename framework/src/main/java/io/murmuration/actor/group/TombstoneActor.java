@@ -2,11 +2,10 @@ package io.murmuration.actor.group;
 
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.GroupDriver;
 import io.murmuration.actor.replica.StoreActor;
 import io.murmuration.actor.transport.RemoteSender;
-import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.NodeRpc;
-import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.StoreRecord;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -21,7 +20,6 @@ import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a member that was away that its group is deleted, when that group no longer runs on this node. A tombstone is
@@ -66,16 +64,6 @@ public final class TombstoneActor {
     public static Behavior<Object> create(
             GroupSettings settings, Predicate<String> runs, BiFunction<String, String, RemoteSender> groupOn) {
         return Behaviors.setup(context -> new TombstoneActor(context, settings, runs, groupOn).running());
-    }
-
-    /** The answer to a node that has spoken for a group, or null if this is not that group's tombstone. */
-    static @Nullable Wire answer(StoreRecord.@Nullable Erased tombstone, Wire asked, String node) {
-        return tombstone != null && tombstone.deleted() && tombstone.group().equals(asked.group())
-                ? new Wire(
-                        tombstone.group(),
-                        new Peer(node, tombstone.incarnation()),
-                        new FoundingRpc.Deleted(tombstone.group(), tombstone.deletedAt()))
-                : null;
     }
 
     private Behavior<Object> running() {
@@ -140,7 +128,7 @@ public final class TombstoneActor {
             public Receive createReceiveRecover() {
                 return receiveBuilder()
                         .match(StoreRecord.Erased.class, tombstone -> {
-                            Wire answer = answer(tombstone, asked, settings.node());
+                            Wire answer = GroupDriver.replyOfTombstone(tombstone, asked, settings.node());
                             if (answer != null) {
                                 back.tell(answer);
                             }

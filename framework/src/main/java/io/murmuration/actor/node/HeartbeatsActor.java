@@ -3,19 +3,14 @@ package io.murmuration.actor.node;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.EventLoop;
+import io.murmuration.actor.driver.HeartbeatsDriver;
 import io.murmuration.actor.transport.RemoteSender;
-import io.murmuration.core.election.Heartbeats;
-import io.murmuration.core.election.Vigil;
-import io.murmuration.core.model.ElectionRpc;
-import io.murmuration.core.model.NodeRpc.Awake;
-import io.murmuration.core.model.NodeRpc.Beat;
-import io.murmuration.core.model.NodeRpc.Beats;
-import io.murmuration.core.model.NodeRpc.Left;
 import io.murmuration.core.model.Peer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -27,15 +22,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
-/**
- * Carries the heartbeats of all groups of this node: those that come at one time to one node leave in one message. It
- * waits for no clock: what is posted while its mailbox is being drained goes together, and a heartbeat that comes alone
- * leaves alone.
- *
- * <p>For the groups that doze it says each T/5 that this node is there, and tells them when another one that they rely
- * on is not heard any more ({@link Vigil}): one message for all of them.
- */
-public final class HeartbeatsActor extends AbstractBehavior<Object> {
+/** Runs the {@link HeartbeatsDriver} that all groups of this node share. */
+public final class HeartbeatsActor extends AbstractBehavior<Object> implements HeartbeatsDriver.Host {
     /**
      * A group's Election wants to say something to another node's.
      *
@@ -61,7 +49,7 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> {
      */
     record Rely(String group, List<String> nodes) {}
 
-    private record Look() {}
+    private record Flush() {}
 
     /** What it says to itself while some group dozes. */
     enum Watch {
@@ -71,18 +59,10 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> {
         DRAINED
     }
 
-    /** This node in this life of its process; the groups' incarnations travel with each beat. */
-    private final Peer self;
-
     private final Function<String, RemoteSender> others;
     private final Map<String, ActorRef<ElectionMessage>> elections = new HashMap<>();
-    private final Heartbeats waiting = new Heartbeats();
     private final TimerScheduler<Object> timers;
-    private final Vigil vigil;
-    private boolean watching;
-    private long tickedAt;
-    /** Whether this node stood still before the last tick: what was said meanwhile may still be on its way to here. */
-    private boolean paused;
+    private final HeartbeatsDriver driver;
 
     private HeartbeatsActor(
             ActorContext<Object> context,
@@ -92,9 +72,8 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> {
             Duration timeout) {
         super(context);
         this.timers = timers;
-        this.vigil = new Vigil(timeout.toNanos());
-        this.self = new Peer(node, UUID.randomUUID());
         this.others = others;
+        this.driver = new HeartbeatsDriver(new Peer(node, UUID.randomUUID()), timeout.toNanos(), this);
     }
 
     /**
@@ -113,105 +92,19 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> {
     @Override
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Post.class, this::onPost)
-                .onMessage(Look.class, this::onLook)
-                .onMessage(Wire.class, this::onWire)
-                .onMessage(Watch.class, this::onWatch)
-                .onMessage(Rely.class, this::onRely)
+                .onMessage(Post.class, post -> run(() -> driver.post(post.group(), post.node(), post.wire())))
+                .onMessage(Flush.class, flush -> run(driver::flush))
+                .onMessage(Wire.class, wire -> run(() -> driver.receive(wire)))
+                .onMessageEquals(Watch.TICK, () -> run(driver::tick))
+                .onMessageEquals(Watch.DRAINED, () -> run(driver::drained))
+                .onMessage(Rely.class, rely -> run(() -> driver.rely(rely.group(), rely.nodes())))
                 .onMessage(Register.class, this::onRegister)
                 .onSignal(Terminated.class, this::onTerminated)
                 .build();
     }
 
-    private Behavior<Object> onPost(Post post) {
-        UUID group = post.wire().group();
-        if (group == null || !(post.wire().body() instanceof ElectionRpc message)) {
-            throw new IllegalArgumentException(
-                    "Only what Elections of a group say travels together, not " + post + ".");
-        }
-        Beat beat = new Beat(post.group(), group, post.wire().from().incarnation(), message);
-        if (waiting.post(post.node(), beat)) {
-            lookSoon();
-        }
-        return this;
-    }
-
-    /** When whoever is about to speak, too, has spoken: the Elections of many groups are woken at the same time. */
-    private void lookSoon() {
-        ActorRef<Object> self = getContext().getSelf();
-        EventLoop loop = EventLoop.current();
-        if (loop == null) {
-            self.tell(new Look());
-        } else {
-            loop.soon(() -> self.tell(new Look()));
-        }
-    }
-
-    private Behavior<Object> onLook(Look look) {
-        if (waiting.looked()) {
-            lookSoon();
-            return this;
-        }
-        for (Heartbeats.Parcel parcel : waiting.take()) {
-            others.apply(parcel.node()).tell(new Wire(null, self, parcel.beats()));
-        }
-        return this;
-    }
-
-    private Behavior<Object> onRely(Rely rely) {
-        tell(vigil.rely(rely.group(), rely.nodes(), System.nanoTime()));
-        return this;
-    }
-
-    private void keepWatch() {
-        boolean needed = !vigil.nodes().isEmpty();
-        if (needed && !watching) {
-            tickedAt = System.nanoTime();
-            timers.startTimerWithFixedDelay(Watch.TICK, Watch.TICK, Duration.ofNanos(vigil.interval()));
-        } else if (!needed && watching) {
-            timers.cancel(Watch.TICK);
-        }
-        watching = needed;
-    }
-
-    private Behavior<Object> onWatch(Watch watch) {
-        long now = System.nanoTime();
-        if (watch == Watch.TICK) {
-            // Only once: a coarse scheduler is late each time.
-            paused = !paused && now - tickedAt >= 2 * vigil.interval();
-            tickedAt = now;
-            vigil.nodes().forEach(node -> others.apply(node).tell(new Wire(null, self, new Awake())));
-            getContext().getSelf().tell(Watch.DRAINED);
-        } else if (!paused) {
-            tell(vigil.look(now));
-        }
-        return this;
-    }
-
-    private void tell(List<Vigil.Silent> silent) {
-        for (Vigil.Silent one : silent) {
-            ActorRef<ElectionMessage> election = elections.get(one.group());
-            if (election != null) {
-                election.tell(new ElectionMessage.Silent(one.node(), one.since()));
-            }
-        }
-        keepWatch();
-    }
-
-    private Behavior<Object> onWire(Wire wire) {
-        tell(vigil.heard(wire.from(), System.nanoTime()));
-        // Vigil remembers a Left until the group ends here, so it is not told of groups that do not run here.
-        if (wire.body() instanceof Left left && elections.containsKey(left.name())) {
-            tell(vigil.left(wire.from().node(), left.name(), System.nanoTime()));
-        } else if (wire.body() instanceof Beats beats) {
-            for (Heartbeats.Arrived beat : Heartbeats.arrived(wire.from().node(), beats)) {
-                vigil.speaks(wire.from().node(), beat.name());
-                ActorRef<ElectionMessage> election = elections.get(beat.name());
-                if (election != null) {
-                    election.tell(new ElectionMessage.Together(new Wire(beat.group(), beat.from(), beat.message())));
-                }
-            }
-        }
+    private Behavior<Object> run(Runnable step) {
+        step.run();
         return this;
     }
 
@@ -219,9 +112,9 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> {
         ActorRef<ElectionMessage> before = elections.put(register.group(), register.election());
         if (before != null) {
             getContext().unwatch(before);
-            ended(register.group());
         }
         getContext().watch(register.election());
+        driver.register(register.group());
         return this;
     }
 
@@ -229,18 +122,51 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> {
         elections.entrySet().removeIf(election -> {
             boolean gone = election.getValue().path().equals(ended.getRef().path());
             if (gone) {
-                ended(election.getKey());
+                driver.unregister(election.getKey());
             }
             return gone;
         });
         return this;
     }
 
-    private void ended(String group) {
-        for (String node : vigil.ended(group)) {
-            others.apply(node).tell(new Wire(null, self, new Left(group)));
-            vigil.speaks(node, group); // Drops the record that this node left the group first.
+    @Override
+    public long nanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public void send(String node, Wire wire) {
+        others.apply(node).tell(wire);
+    }
+
+    @Override
+    public void toElection(String group, ElectionMessage message) {
+        Objects.requireNonNull(elections.get(group)).tell(message);
+    }
+
+    @Override
+    public void flushSoon() {
+        ActorRef<Object> self = getContext().getSelf();
+        EventLoop loop = EventLoop.current();
+        if (loop == null) {
+            self.tell(new Flush());
+        } else {
+            loop.soon(() -> self.tell(new Flush()));
         }
-        keepWatch();
+    }
+
+    @Override
+    public void startTicks(long intervalNanos) {
+        timers.startTimerWithFixedDelay(Watch.TICK, Watch.TICK, Duration.ofNanos(intervalNanos));
+    }
+
+    @Override
+    public void stopTicks() {
+        timers.cancel(Watch.TICK);
+    }
+
+    @Override
+    public void drain() {
+        getContext().getSelf().tell(Watch.DRAINED);
     }
 }

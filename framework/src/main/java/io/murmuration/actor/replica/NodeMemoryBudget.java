@@ -1,104 +1,32 @@
 package io.murmuration.actor.replica;
 
 import com.typesafe.config.Config;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
+import io.murmuration.actor.driver.MemoryBudget;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
-/**
- * What all groups of a node keep in memory. Each keeps to its own bounds, which are made for few groups; where all of
- * them together take half of what they may, each gives back what exceeds half of its share. Thread-safe.
- */
+/** Holds the {@link MemoryBudget} that all groups of an ActorSystem share. */
 public final class NodeMemoryBudget implements Extension {
     public static final String KEY = "murmuration.all-groups-bytes-max";
 
-    /** The answer of {@link Part#adjust} while all may stay as it is. */
-    static final long AS_IT_IS = -1;
+    private static final long BYTES_MIN = 1 << 20;
+    private static final int HEAP_DIVISOR = 4;
 
-    private static final long LEAST = 1 << 20;
-    private static final int PART_OF_HEAP = 4;
+    private final MemoryBudget budget;
 
-    private final long bytesMax;
-    private final LongSupplier clock;
-    private final AtomicLong held = new AtomicLong();
-    private final AtomicInteger parts = new AtomicInteger();
-
-    NodeMemoryBudget(long bytesMax, LongSupplier clock) {
-        this.bytesMax = bytesMax;
-        this.clock = clock;
-    }
-
-    /** The node's. */
-    public static NodeMemoryBudget of(ActorSystem<?> system) {
-        return system.registerExtension(Id.INSTANCE);
-    }
-
-    private static NodeMemoryBudget from(Config config) {
+    private NodeMemoryBudget(Config config) {
         long bytes = config.getBytes(KEY);
-        if (bytes != 0 && bytes < LEAST) {
+        if (bytes != 0 && bytes < BYTES_MIN) {
             throw new IllegalArgumentException(
                     KEY + " is " + bytes + "; it must be at least 1 MiB, or 0 for a quarter of the heap.");
         }
-        long most = bytes == 0 ? Runtime.getRuntime().maxMemory() / PART_OF_HEAP : bytes;
-        return new NodeMemoryBudget(most, System::nanoTime);
+        budget = new MemoryBudget(
+                bytes == 0 ? Runtime.getRuntime().maxMemory() / HEAP_DIVISOR : bytes, System::nanoTime);
     }
 
-    /** Somebody more keeps something. */
-    public Part join() {
-        parts.incrementAndGet();
-        return new Part();
-    }
-
-    /** Whether all together have taken what they may. */
-    boolean isFull() {
-        return held.get() > bytesMax;
-    }
-
-    /** What one actor keeps; for its thread alone. */
-    public final class Part {
-        /** Others are told of no less. */
-        private static final long STEP = 64 << 10;
-
-        private static final long EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-        private long told;
-        private boolean bounded;
-        private long adjustedAt = clock.getAsLong() - EACH_NANOS;
-
-        /**
-         * Called whenever something has changed.
-         *
-         * @param bytes what the owner keeps
-         * @return what it should keep at most from now on, {@link Long#MAX_VALUE} for as much as its own bounds allow;
-         *     {@link #AS_IT_IS} if nothing changes
-         */
-        public long adjust(long bytes) {
-            if (Math.abs(bytes - told) >= STEP) {
-                held.addAndGet(bytes - told);
-                told = bytes;
-            }
-            boolean scarce = held.get() > bytesMax / 2;
-            if (!scarce && !bounded) {
-                return AS_IT_IS;
-            }
-            long now = clock.getAsLong();
-            if (now - adjustedAt < EACH_NANOS) {
-                return AS_IT_IS;
-            }
-            adjustedAt = now;
-            bounded = scarce;
-            return scarce ? bytesMax / parts.get() : Long.MAX_VALUE;
-        }
-
-        /** The owner keeps nothing any more. */
-        void leave() {
-            held.addAndGet(-told);
-            parts.decrementAndGet();
-        }
+    public static MemoryBudget of(ActorSystem<?> system) {
+        return system.registerExtension(Id.INSTANCE).budget;
     }
 
     private static final class Id extends ExtensionId<NodeMemoryBudget> {
@@ -106,7 +34,7 @@ public final class NodeMemoryBudget implements Extension {
 
         @Override
         public NodeMemoryBudget createExtension(ActorSystem<?> system) {
-            return from(system.settings().config());
+            return new NodeMemoryBudget(system.settings().config());
         }
     }
 }

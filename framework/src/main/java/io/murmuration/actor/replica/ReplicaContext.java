@@ -1,11 +1,11 @@
 package io.murmuration.actor.replica;
 
 import io.murmuration.GroupSettings;
-import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.MemoryBudget;
+import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.core.model.Rpc;
 import java.util.UUID;
 
 /**
@@ -25,30 +25,14 @@ public record ReplicaContext(
         Peer self,
         GroupSettings settings,
         Recovered recovered,
-        NodeMemoryBudget memory,
+        MemoryBudget memory,
         OutboundRoutes routes) {
-    /**
-     * An envelope for a message of this replica.
-     *
-     * @param body the message
-     * @return the message with the group's id and this node's identity
-     */
-    public Wire wire(Rpc body) {
-        return new Wire(id, self, body);
+    public ReplicaId replica() {
+        return new ReplicaId(group, id, self);
     }
 
     /** The same with another content of the journal. */
     public ReplicaContext with(Recovered other) {
         return new ReplicaContext(group, id, self, settings, other, memory, routes);
-    }
-
-    /**
-     * Whether a message belongs to this group.
-     *
-     * @param wire a received message
-     * @return false if it is of another group under the same name
-     */
-    boolean concerns(Wire wire) {
-        return id.equals(wire.group());
     }
 }

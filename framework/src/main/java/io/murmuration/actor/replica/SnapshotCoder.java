@@ -1,6 +1,7 @@
 package io.murmuration.actor.replica;
 
 import io.murmuration.GroupSettings;
+import io.murmuration.actor.SnapshotsMessage.Paused;
 import io.murmuration.actor.format.MalformedException;
 import io.murmuration.actor.format.SnapshotFormat;
 import io.murmuration.core.apply.Image;
@@ -70,9 +71,6 @@ public record SnapshotCoder(
                 image.last());
         return result.encoded();
     }
-
-    /** An image whose Machine folds nothing until it is encoded. */
-    record Paused(Object image) {}
 
     /** All bytes of a snapshot and their checksum. */
     record Bytes(Blocks bytes, long checksum) {}

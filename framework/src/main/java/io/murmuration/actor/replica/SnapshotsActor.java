@@ -1,28 +1,23 @@
 package io.murmuration.actor.replica;
 
 import io.murmuration.actor.GroupMessage;
-import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
-import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.BackgroundTasks;
 import io.murmuration.actor.dispatch.FatalErrorGuard;
+import io.murmuration.actor.driver.SnapshotsDriver;
 import io.murmuration.actor.replica.SnapshotCoder.Bytes;
 import io.murmuration.actor.replica.SnapshotCoder.Content;
 import io.murmuration.actor.transport.ChunkSize;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.InvariantViolation;
-import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.snapshot.Effect;
-import io.murmuration.core.snapshot.Port;
 import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.core.snapshot.Snapshots;
 import io.murmuration.core.snapshot.SnapshotsView;
-import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -87,14 +82,14 @@ public final class SnapshotsActor {
         SnapshotSettings settings =
                 new SnapshotSettings(chunk, replica.settings().electionTimeout(), coder.bytesMax());
         SnapshotsActor actor = new SnapshotsActor(replica, coder, settings, parent.getSelf());
-        Props props = Props.create(Keeper.class, actor::started)
+        Props props = Props.create(Persistent.class, actor::started)
                 .withDispatcher(replica.settings().dispatcher());
         return Adapter.toTyped(Adapter.actorOf(parent, props, name));
     }
 
-    private Keeper started() {
+    private Persistent started() {
         try {
-            return new Keeper();
+            return new Persistent();
         } catch (RuntimeException e) {
             throw failed("The snapshot plugin cannot be started; look at murmuration.snapshot-plugin.", e);
         }
@@ -110,14 +105,11 @@ public final class SnapshotsActor {
         return "[" + context.group() + "/" + context.self().node() + " snapshots]";
     }
 
-    /** The core's time has come. */
-    private record Wake() {}
-
     /** An act that ends work done elsewhere; it runs on this actor's thread. */
     private record Then(Runnable act) {}
 
     /** Inner, since its superclass asks for the ids of the plugins while it is being constructed. */
-    private final class Keeper extends AbstractPersistentActorWithTimers implements SnapshotsPort.Work {
+    private final class Persistent extends AbstractPersistentActorWithTimers implements SnapshotsDriver.Storage {
         private final BackgroundTasks background = new BackgroundTasks(
                 getContext().getSystem().dispatchers().lookup(DISPATCHER),
                 act -> getSelf().tell(new Then(act), getSelf()));
@@ -126,9 +118,7 @@ public final class SnapshotsActor {
         private boolean asked;
         private boolean known;
         private @Nullable Held newest;
-        private @Nullable Snapshots core;
-        private @Nullable Port effectPort;
-        private @Nullable ReplicaRefs refs;
+        private @Nullable SnapshotsDriver driver;
         /** Who is told when another node's snapshot has taken the place of those that are here. */
         private @Nullable ActorRef<GroupMessage> distrusting;
 
@@ -137,7 +127,6 @@ public final class SnapshotsActor {
         private @Nullable SnapshotPurge purge;
 
         private Effect.@Nullable Save saveAfterPurge;
-        private long armedAt = Long.MAX_VALUE;
 
         @Override
         public String persistenceId() {
@@ -187,18 +176,17 @@ public final class SnapshotsActor {
         public Receive createReceive() {
             return receiveBuilder()
                     .match(Then.class, then -> guarded(then.act()))
-                    .match(Wake.class, wake -> guarded(this::onWake))
                     .match(SnapshotsMessage.class, message -> guarded(() -> on(message)))
                     .match(LoadSnapshotResult.class, result -> guarded(() -> loads.found(result.snapshot())))
                     .match(LoadSnapshotFailed.class, result -> guarded(() -> loads.failed(result.cause())))
                     .match(
                             SaveSnapshotSuccess.class,
-                            saved -> guarded(() ->
-                                    perform(running().saved(saved.metadata().sequenceNr()))))
+                            saved -> guarded(
+                                    () -> running().saved(saved.metadata().sequenceNr())))
                     .match(
                             SaveSnapshotFailure.class,
-                            saved -> guarded(() -> perform(running()
-                                    .saveFailed(saved.metadata().sequenceNr(), String.valueOf(saved.cause()), now()))))
+                            saved -> guarded(() ->
+                                    running().saveFailed(saved.metadata().sequenceNr(), String.valueOf(saved.cause()))))
                     .match(
                             DeleteSnapshotSuccess.class,
                             result -> guarded(() -> deleted(result.metadata().sequenceNr(), null)))
@@ -211,7 +199,7 @@ public final class SnapshotsActor {
         }
 
         private void on(SnapshotsMessage message) {
-            Snapshots snapshots = core;
+            SnapshotsDriver started = driver;
             if (message instanceof SnapshotsMessage.LoadNewest load) {
                 loadNewest(load.replyTo());
             } else if (message instanceof SnapshotsMessage.Distrust distrust) {
@@ -219,36 +207,12 @@ public final class SnapshotsActor {
             } else if (message instanceof ReplicaRefs named) {
                 begin(named);
             } else if (message instanceof SnapshotsMessage.AskStatus ask) {
-                ask.replyTo()
-                        .tell(new StatusPart.OfSnapshots(
-                                snapshots == null ? SnapshotsView.NONE : snapshots.view(now())));
-            } else if (snapshots != null) {
-                on(snapshots, message);
-            }
-        }
-
-        private void on(Snapshots snapshots, SnapshotsMessage message) {
-            if (message instanceof Wire wire) {
-                if (context.concerns(wire) && wire.body() instanceof SnapshotRpc rpc) {
-                    perform(snapshots.receive(wire.from(), rpc, now()));
+                ask.replyTo().tell(started == null ? new StatusPart.OfSnapshots(SnapshotsView.NONE) : started.status());
+            } else if (started != null) {
+                if (message instanceof SnapshotsMessage.Installed installed) {
+                    replaced(installed.index());
                 }
-            } else if (message instanceof SnapshotsMessage.Take take) {
-                perform(snapshots.taken(take.image(), take.last()));
-            } else if (message instanceof SnapshotsMessage.Fetch fetch) {
-                perform(snapshots.fetch(fetch.offer(), now()));
-            } else if (message instanceof SnapshotsMessage.Covered covered) {
-                perform(snapshots.covered(covered.index()));
-            } else if (message instanceof SnapshotsMessage.Installed installed) {
-                replaced(installed.index());
-                perform(snapshots.installed(installed.index()));
-            } else if (message instanceof SnapshotsMessage.Unneeded unneeded) {
-                perform(snapshots.unneeded(unneeded.index()));
-            } else if (message instanceof SnapshotsMessage.Seed seed) {
-                perform(snapshots.seed(seed.index(), seed.others(), now()));
-            } else if (message instanceof SnapshotsMessage.MembersAre are) {
-                perform(snapshots.membersAre(are.members(), now()));
-            } else if (message instanceof SnapshotsMessage.Requested) {
-                perform(snapshots.requested());
+                started.receive(message);
             }
         }
 
@@ -256,10 +220,16 @@ public final class SnapshotsActor {
             if (!known) {
                 throw new InvariantViolation("Snapshots must know what is stored before it begins: LoadNewest first.");
             }
-            refs = named;
-            effectPort = new SnapshotsPort(context, named, this, name());
-            if (core == null) {
-                core = new Snapshots(context.self(), settings, newest);
+            if (driver == null) {
+                ActorHost host = new ActorHost(
+                        context,
+                        named,
+                        LOG,
+                        System::nanoTime,
+                        delay -> timers().startSingleTimer(
+                                        SnapshotsMessage.Wake.class, new SnapshotsMessage.Wake(), delay));
+                driver = new SnapshotsDriver(
+                        context.replica(), new Snapshots(context.self(), settings, newest), host, this);
             }
         }
 
@@ -335,22 +305,15 @@ public final class SnapshotsActor {
 
         @Override
         public void encode(Effect.Encode effect) {
-            ActorRef<MachineMessage> machine = Objects.requireNonNull(refs).machine();
-            long index = effect.last().index();
             background.run(
                     () -> {
                         if (coder.needsPause(effect.image())) {
-                            return () -> machine.tell(new SnapshotsMessage.NeedsPause(index));
+                            return () -> running().needsPause(effect);
                         }
                         Bytes made = coder.toBytes(effect.image());
-                        return () -> {
-                            if (effect.image() instanceof SnapshotCoder.Paused) {
-                                machine.tell(new SnapshotsMessage.Resume(index));
-                            }
-                            perform(running().encoded(effect.last(), made.bytes(), made.checksum()));
-                        };
+                        return () -> running().encoded(effect, made.bytes(), made.checksum());
                     },
-                    why -> () -> perform(running().encodingFailed(effect.last(), why.replaceFirst("\\.$", ""))));
+                    why -> () -> running().encodingFailed(effect, why.replaceFirst("\\.$", "")));
         }
 
         @Override
@@ -358,10 +321,9 @@ public final class SnapshotsActor {
             background.run(
                     () -> {
                         Content content = coder.fromBytes(context.id(), effect.bytes());
-                        return () ->
-                                perform(running().decoded(content.last(), content.members(), content.image(), now()));
+                        return () -> running().decoded(content.last(), content.members(), content.image());
                     },
-                    why -> () -> perform(running().undecodable(why, now())));
+                    why -> () -> running().undecodable(why));
         }
 
         @Override
@@ -382,10 +344,10 @@ public final class SnapshotsActor {
                     found -> background.run(
                             () -> {
                                 Blocks bytes = found == null ? null : SnapshotCoder.intact(found.snapshot(), id);
-                                return () -> perform(running().loaded(id, bytes, now()));
+                                return () -> running().loaded(id, bytes);
                             },
-                            why -> () -> perform(running().loaded(id, null, now()))),
-                    index -> perform(running().loaded(id, null, now())));
+                            why -> () -> running().loaded(id, null)),
+                    index -> running().loaded(id, null));
         }
 
         private void load(long minIndex, long maxIndex) {
@@ -402,35 +364,8 @@ public final class SnapshotsActor {
             }
         }
 
-        private Snapshots running() {
-            return Objects.requireNonNull(core, "Only a running core hands out work.");
-        }
-
-        private void perform(List<Effect> effects) {
-            if (effects.isEmpty()) {
-                arm();
-                return;
-            }
-            Port port = Objects.requireNonNull(effectPort, "A running core has a port.");
-            for (Effect effect : effects) {
-                effect.to(port);
-            }
-            arm();
-        }
-
-        /** Keeps one timer; one that fires too early costs a message. */
-        private void arm() {
-            long at = running().wakeAt();
-            if (at == Long.MAX_VALUE || (armedAt != Long.MAX_VALUE && armedAt - at <= 0)) {
-                return;
-            }
-            armedAt = at;
-            timers().startSingleTimer(Wake.class, new Wake(), Duration.ofNanos(Math.max(0, at - now())));
-        }
-
-        private void onWake() {
-            armedAt = Long.MAX_VALUE;
-            perform(running().wake(now()));
+        private SnapshotsDriver running() {
+            return Objects.requireNonNull(driver, "Only a running driver starts work.");
         }
 
         @Override
@@ -451,9 +386,5 @@ public final class SnapshotsActor {
             failed(why, cause);
             getContext().stop(getSelf());
         }
-    }
-
-    private static long now() {
-        return System.nanoTime();
     }
 }

@@ -2,6 +2,7 @@ package io.murmuration.actor.transport;
 
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.core.model.Members;
 import java.util.Collection;
 import java.util.List;
@@ -13,6 +14,21 @@ import org.apache.pekko.actor.typed.ActorRef;
  * own node's actors are reached through {@code ReplicaRefs}, and through these routes too.
  */
 public interface OutboundRoutes {
+    /** Sends a message of a driver. */
+    default void send(Endpoint endpoint, String node, Wire wire) {
+        RemoteSender sender = switch (endpoint) {
+            case GROUP -> group(node);
+            case ELECTION -> election(node);
+            case ELECTION_BATCHED -> message -> beat(node, message);
+            case LOG -> log(node);
+            case MACHINE -> machine(node);
+            case SNAPSHOTS -> snapshots(node);
+            case GATEWAY -> gateway(node);
+            case TOMBSTONES -> tombstones(node);
+        };
+        sender.tell(wire);
+    }
+
     /**
      * Sends a heartbeat, or the answer to one, that may travel together with those of other groups.
      *

@@ -11,6 +11,7 @@ import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Status;
+import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.actor.replica.NodeMemoryBudget;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
@@ -208,7 +209,7 @@ class GroupActorTest {
         result(replica.ask(new Poison(), PATIENCE));
 
         assertThat(result(replica.ask(new Add(1), PATIENCE))).isEqualTo(6);
-        NodeMemoryBudget.Part third = NodeMemoryBudget.of(kit.system()).join();
+        MemoryBudget.Part third = NodeMemoryBudget.of(kit.system()).join();
         Awaitility.await("its former Log and Machine keep nothing")
                 .atMost(PATIENCE)
                 .until(() -> third.adjust(1 << 20) == (1 << 20) / 3);

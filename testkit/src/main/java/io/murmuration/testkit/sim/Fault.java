@@ -86,5 +86,7 @@ public enum Fault {
     /** After the run: a minority loses its disks and bootstraps a second group while the others are away. */
     WIPED_FOUNDER,
     /** After the run: the group is deleted while members crash or are away. */
-    DELETE_GROUP
+    DELETE_GROUP,
+    /** The memory that the groups of a node share is scarce, so their logs are compacted early. */
+    SCARCE_MEMORY
 }

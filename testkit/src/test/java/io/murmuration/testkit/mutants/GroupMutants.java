@@ -5,7 +5,7 @@ import java.util.List;
 /** What would let the groups of one node hurt each other. */
 final class GroupMutants {
     private static final String HEARTBEATS = "core/election/Heartbeats.java";
-    private static final String REPLICA = "testkit/sim/node/SimReplica.java";
+    private static final String REPLICA = "actor/driver/ReplicaId.java";
     private static final String HOST = "testkit/sim/node/SimHost.java";
     private static final int GROUPS = 3;
 
@@ -17,7 +17,7 @@ final class GroupMutants {
                                 "group of a message not looked at",
                                 "incarnations",
                                 "a group acts on what was said to another one")
-                        .patch(REPLICA, "(!open || !Objects.equals(wire.group(), id))", "!open")
+                        .patch(REPLICA, "return id.equals(wire.group());", "return true;")
                         .amongGroups(GROUPS)
                         .caughtBy("OWN_GROUP"),
                 Mutant.of(

@@ -17,14 +17,10 @@ final class OtherMutants {
                         .caughtBy("NEVER_FORGETS", "BALLOT_FIRST"),
                 Mutant.of("written said before the sync", "durability", "the Store acknowledges what a crash can lose")
                         .patch(
-                                "testkit/sim/node/StoreShell.java",
+                                "testkit/sim/node/SimStore.java",
                                 "disk.write(write, node.lifeOf(ActorKind.STORE));",
-                                "tell(write); disk.write(write, node.lifeOf(ActorKind.STORE));")
-                        .patch(
-                                "testkit/sim/node/StoreShell.java",
-                                "/** What was written before the sync that was under way is durable. */",
-                                "private void tell(Message.Write write) { node.post(ActorKind.STORE, write.owner(),"
-                                        + " new Message.Written(write.sequence())); }")
+                                "acknowledge(write.owner(), write.sequence());"
+                                        + " disk.write(write, node.lifeOf(ActorKind.STORE));")
                         .caughtBy("BALLOT_FIRST", "ACKNOWLEDGED_IS_DURABLE"),
                 Mutant.of("truncation lost in replay", "journal replay", "replay appends where the journal replaces")
                         .patch(

@@ -32,6 +32,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.slf4j.Logger;
 
 /**
  * The cores and the simulator with some sources changed: compiled aside in memory, and loaded by a class loader of
@@ -43,6 +44,7 @@ final class PatchedCode {
     private static final Path TESTS = MODULES.resolve("framework").resolve("src/test/java");
     private static final List<String> OWN = List.of(
             "io.murmuration.core.",
+            "io.murmuration.actor.",
             "io.murmuration.testkit.sim.",
             SimulatorTrial.class.getName(),
             Chain.class.getName());
@@ -170,6 +172,7 @@ final class PatchedCode {
                         SimulatedCluster.class,
                         SimulatorTrial.class,
                         NullMarked.class,
+                        Logger.class,
                         Test.class,
                         ParameterizedTest.class,
                         Assertions.class)

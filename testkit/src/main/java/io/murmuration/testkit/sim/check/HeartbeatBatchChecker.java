@@ -1,10 +1,10 @@
 package io.murmuration.testkit.sim.check;
 
+import io.murmuration.actor.Wire;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.Peer;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.Invariant;
-import io.murmuration.testkit.sim.node.Message;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.HashSet;
 import java.util.Objects;
@@ -26,7 +26,7 @@ final class HeartbeatBatchChecker {
         }
     }
 
-    void heard(SimNode node, Message.Wire wire) {
+    void heard(SimNode node, Wire wire) {
         boolean beat =
                 wire.body() instanceof ElectionRpc.Heartbeat || wire.body() instanceof ElectionRpc.HeartbeatReply;
         if (beat

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.check;
 
+import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.model.ElectionRpc;
@@ -14,7 +15,6 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.testkit.sim.node.Invariant;
-import io.murmuration.testkit.sim.node.Message;
 import io.murmuration.testkit.sim.node.SimCall;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -93,7 +93,7 @@ public final class InvariantChecker implements SimObserver {
     }
 
     @Override
-    public void heard(SimNode node, Message.Wire wire) {
+    public void heard(SimNode node, Wire wire) {
         logs.requireOwn(node, wire.group(), wire);
         heartbeatBatches.heard(node, wire);
     }

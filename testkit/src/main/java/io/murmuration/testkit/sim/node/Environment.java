@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.Wire;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.FeatureLevel;
 import java.time.Duration;
@@ -14,7 +15,7 @@ public interface Environment {
     void post(SimNode node, ActorKind from, ActorKind to, Object message);
 
     /** An actor of a node says something to an actor of another node. It may be lost. */
-    void transmit(SimNode node, ActorKind from, String other, ActorKind to, Message.Wire message);
+    void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message);
 
     /** An actor is to be woken when its node's clock shows this time. */
     void wake(SimNode node, ActorKind actor, long localNanos);
@@ -27,9 +28,6 @@ public interface Environment {
 
     /** The node's replica has stopped in place, and is to be started anew after a pause. */
     void startAnew(SimNode node);
-
-    /** The GroupActor wants to ask again in half an election time-out. */
-    void askAgain(SimNode node);
 
     /**
      * An effect is about to be performed: the process may die here.
@@ -51,6 +49,11 @@ public interface Environment {
     /** The bounds of all nodes. */
     default NodeLimits limits() {
         return NodeLimits.WIDE;
+    }
+
+    /** The memory budget that all groups of a node share, in bytes. */
+    default long memoryBytesMax() {
+        return Long.MAX_VALUE;
     }
 
     /** Whether leaders replace members that have lost their disks by themselves. */

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.election.View;
@@ -19,7 +20,7 @@ public final class EventFormatter {
     private EventFormatter() {}
 
     public static String of(Object message) {
-        Object meant = message instanceof Message.Wire wire ? wire.body() : message;
+        Object meant = message instanceof Wire wire ? wire.body() : message;
         String words = meant.toString();
         words = UUID_TAIL.matcher(words).replaceAll("$1");
         words = ENTRY_ID.matcher(words).replaceAll("$1@$2");

@@ -67,6 +67,8 @@ public final class FaultProfile {
     /** In most worlds snapshots are taken often, in some there is little room for the log, and sessions expire soon. */
     public final NodeLimits limits;
 
+    private long memoryBytesMax = Long.MAX_VALUE;
+
     /** What operators do is drawn behind all the rest. */
     private static final Set<Fault> ORDERS = EnumSet.of(Fault.CHANGE_MEMBERS, Fault.HAND_OVER);
 
@@ -185,5 +187,18 @@ public final class FaultProfile {
         if (oneGroup && !incidents.isEmpty() && (few || random.chance(NAMED))) {
             faults.add(random.pick(incidents));
         }
+    }
+
+    /** Draws from a stream of its own too. The budget is in the range of what the logs of a short run hold. */
+    public void drawMemory(Set<Fault> allowed, SimRandom random) {
+        boolean few = allowed.size() <= FEW;
+        if (random.chance(few ? NAMED : LATER) && allowed.contains(Fault.SCARCE_MEMORY) && (few || !faults.isEmpty())) {
+            faults.add(Fault.SCARCE_MEMORY);
+            memoryBytesMax = (long) rate(Fault.SCARCE_MEMORY, 4_000, 400_000, random);
+        }
+    }
+
+    public long memoryBytesMax() {
+        return memoryBytesMax;
     }
 }

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.StoreMessage;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.JournalPrefix;
 import io.murmuration.core.model.LastBallot;
@@ -42,13 +43,13 @@ public final class SimDisk {
      * @param life the life of the owner
      * @param end how many records there are with it
      */
-    record Waiting(ActorKind owner, long sequence, long life, int end) {}
+    record Waiting(StoreMessage.Owner owner, long sequence, long life, int end) {}
 
     /** Once a record is durable, all up to another one may go; both as counts. */
     private record Needless(int durable, int upTo) {}
 
     /** Takes a write. */
-    void write(Message.Write write, long life) {
+    void write(StoreMessage.Write write, long life) {
         LastBallot order = ballot;
         if (order == null) {
             throw new AssertionError("The Store is handed a write before it has read its journal.");

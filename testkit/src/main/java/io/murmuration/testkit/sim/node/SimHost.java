@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.driver.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +18,8 @@ public final class SimHost {
     /** Where there are several groups: by whom each record was written that is not synced yet, the oldest first. */
     private final List<SimNode> unsynced = new ArrayList<>();
 
-    private @Nullable HeartbeatsShell heartbeats;
+    private @Nullable SimHeartbeats heartbeats;
+    private @Nullable MemoryBudget memory;
     private boolean up;
     private long process;
     private int syncing;
@@ -41,7 +43,9 @@ public final class SimHost {
     public void start() {
         up = true;
         process++;
-        heartbeats = several() ? new HeartbeatsShell(this) : null;
+        SimNode first = nodes.get(0);
+        memory = new MemoryBudget(first.environment().memoryBytesMax(), first::nanos);
+        heartbeats = several() ? new SimHeartbeats(this) : null;
         nodes.forEach(SimNode::open);
     }
 
@@ -63,13 +67,18 @@ public final class SimHost {
         return unsynced.stream().limit(first).filter(node::equals).count();
     }
 
+    /** The memory that all groups of the running process share. */
+    MemoryBudget memory() {
+        return Objects.requireNonNull(memory);
+    }
+
     /** Whether more than one group runs here. */
     public boolean several() {
         return nodes.size() > 1;
     }
 
     /** The heartbeats of all groups travel together; those of a single one by themselves. */
-    HeartbeatsShell heartbeats() {
+    SimHeartbeats heartbeats() {
         return Objects.requireNonNull(heartbeats, "Of several groups only the heartbeats travel together.");
     }
 

@@ -1,16 +1,20 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StoreMessage;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.founding.HaltedReplica;
 import io.murmuration.core.log.ReplicatedLog;
-import io.murmuration.core.model.ClientRpc;
-import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.core.model.Rpc;
+import io.murmuration.testkit.sim.Violation;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -29,7 +33,7 @@ public final class SimNode {
     private final SimRandom random;
     private final SimDisk disk = new SimDisk();
 
-    private final StoreShell store = new StoreShell(this, disk);
+    private final SimStore store = new SimStore(this, disk);
     private final SimTimers timers = new SimTimers();
     private boolean lost;
     private @Nullable Peer self;
@@ -41,10 +45,11 @@ public final class SimNode {
     /** Whether the group is stopped on this node until it is started again. */
     private boolean closed;
 
-    private @Nullable GatewayShell gateway;
+    private @Nullable SimGateway gateway;
     private @Nullable SimReplica replica;
 
     private Startup startup;
+    private @Nullable Throwable failedCheck;
 
     /** Why the next replica of this process must halt or be erased. */
     private @Nullable Halt pendingHalt;
@@ -92,7 +97,7 @@ public final class SimNode {
      * @param kept how many of the records that were not synced are there afterwards
      */
     void died(int kept) {
-        GatewayShell ended = gateway;
+        SimGateway ended = gateway;
         forget();
         gateway = null;
         pendingHalt = null;
@@ -123,9 +128,9 @@ public final class SimNode {
             forget();
             stopping = true;
             if (host.several() && up()) {
-                post(ActorKind.ELECTION, ActorKind.HEARTBEATS, new Message.Gone(group.name()));
+                post(ActorKind.ELECTION, ActorKind.HEARTBEATS, new Message.Unregistered(group.name()));
             }
-            post(ActorKind.GROUP, ActorKind.GATEWAY, new Message.ReplicaDown(why));
+            post(ActorKind.GROUP, ActorKind.GATEWAY, new GatewayMessage.ReplicaDown("stopped", why));
             stoppedIfIdle();
         });
     }
@@ -172,7 +177,7 @@ public final class SimNode {
 
     /** The replica, if it is halted. */
     public @Nullable HaltedReplica halted() {
-        return replica == null ? null : replica.halted();
+        return replica == null ? null : replica.haltedReplica();
     }
 
     /** Whether the journal holds nothing but a tombstone. */
@@ -182,7 +187,7 @@ public final class SimNode {
 
     /** The group is stopped on this node, as Murmuration#stop ends if nobody takes over; its neighbours go on. */
     public void stopGroup() {
-        shell(gateway).close("The group is being stopped on this node.");
+        running(gateway).receive(new GatewayMessage.Close("The group is being stopped on this node.", false));
         closed = true;
         stopReplica("This group is being stopped on this node.");
     }
@@ -210,9 +215,12 @@ public final class SimNode {
     private void forget() {
         life++;
         for (ActorKind actor : ActorKind.values()) {
-            if (!actor.outlivesReplica() || !up()) {
+            if (!actor.outlivesReplica() || actor == ActorKind.GROUP || !up()) {
                 timers.forget(actor);
             }
+        }
+        if (replica != null) {
+            replica.stop();
         }
         replica = null;
         environment.observer().ended(this);
@@ -223,10 +231,13 @@ public final class SimNode {
         if (gateway == null || gateway.closed()) {
             tenure++;
             timers.forget(ActorKind.GATEWAY);
-            gateway = GatewayShell.of(this, random.split());
+            gateway = new SimGateway(this, random.split());
         }
         life++;
-        post(ActorKind.GROUP, ActorKind.GATEWAY, new Message.ReplicaDown("The journal of this replica is being read."));
+        post(
+                ActorKind.GROUP,
+                ActorKind.GATEWAY,
+                new GatewayMessage.ReplicaDown("recovering", "The journal of this replica is being read."));
         environment.recover(this);
     }
 
@@ -241,11 +252,10 @@ public final class SimNode {
         self = found.incarnation() == null ? null : new Peer(name(), found.incarnation());
         environment.observer().durable(this, disk.durable(known));
         environment.observer().recovered(this, found);
-        SimReplica started = new SimReplica(this, group, found, random);
+        SimReplica started = new SimReplica(this, found, random);
         self = started.self();
         replica = started;
         started.start();
-        environment.askAgain(this);
     }
 
     // ---- what comes
@@ -253,13 +263,27 @@ public final class SimNode {
     /** An actor of this node is told something. */
     public void receive(ActorKind to, Object message) {
         if (to == ActorKind.GATEWAY) {
-            shell(gateway).receive(message);
+            running(gateway).receive(message);
         } else if (to == ActorKind.HEARTBEATS) {
             host.heartbeats().receive(message);
         } else if (to == ActorKind.STORE) {
-            store.write((Message.Write) message);
+            store.write((StoreMessage.Write) message);
         } else {
-            shell(replica).receive(to, message);
+            running(replica).receive(to, message);
+        }
+        Throwable failure = failedCheck;
+        failedCheck = null;
+        if (failure != null) {
+            throw failure instanceof Violation violation ? violation : new AssertionError(failure);
+        }
+    }
+
+    /** Runs a check inside code whose failures production ignores. A failure is thrown at the end of the message. */
+    void checkUnguarded(Runnable check) {
+        try {
+            check.run();
+        } catch (RuntimeException | AssertionError failure) {
+            failedCheck = failedCheck == null ? failure : failedCheck;
         }
     }
 
@@ -268,26 +292,34 @@ public final class SimNode {
         return switch (to) {
             case GATEWAY, CALLER, HEARTBEATS -> up();
             case GROUP, STORE -> up() && replica != null;
-            case ELECTION, LOG, MACHINE, SNAPSHOTS -> up() && replica != null && replica.runs();
+            case ELECTION, LOG, MACHINE, SNAPSHOTS -> up() && actors() != null;
         };
     }
 
-    private static <T> T shell(@Nullable T shell) {
-        return Objects.requireNonNull(shell, "Nobody is told who does not live.");
+    private static <T> T running(@Nullable T actor) {
+        return Objects.requireNonNull(actor, "Messages are delivered only to running actors.");
     }
 
     /** A timer has rung. */
     public void wake(ActorKind actor) {
         timers.forget(actor);
-        receive(actor, new Message.Wake());
+        Object wake = switch (actor) {
+            case GROUP -> new GroupMessage.Tick();
+            case ELECTION -> new ElectionMessage.Wake();
+            case LOG -> new LogMessage.Wake();
+            case SNAPSHOTS -> new SnapshotsMessage.Wake();
+            case GATEWAY -> new GatewayMessage.Wake();
+            case HEARTBEATS -> new Message.Tick();
+            case MACHINE, STORE, CALLER -> throw new AssertionError(actor + " has no timer.");
+        };
+        receive(actor, wake);
     }
 
     // ---- what the shells need
 
     void arm(ActorKind actor, long at) {
-        if (timers.arm(actor, at)) {
-            environment.wake(this, actor, at);
-        }
+        timers.arm(actor, at);
+        environment.wake(this, actor, at);
     }
 
     /** Whether this timer is still the one that is meant. */
@@ -297,28 +329,6 @@ public final class SimNode {
 
     public void post(ActorKind from, ActorKind to, Object message) {
         environment.post(this, from, to, message);
-    }
-
-    void send(ActorKind from, String other, ActorKind to, Rpc body) {
-        environment.transmit(this, from, other, to, shell(replica).wire(body));
-    }
-
-    /** A heartbeat, or the answer to one, that may travel with those of other groups. */
-    void beat(String other, ElectionRpc body) {
-        post(
-                ActorKind.ELECTION,
-                ActorKind.HEARTBEATS,
-                new Message.Beating(other, shell(replica).beat(body)));
-    }
-
-    /** To a Gateway, perhaps the own one. */
-    void answer(ActorKind from, String other, ClientRpc body) {
-        Message.Wire wire = shell(replica).wire(body);
-        if (other.equals(name())) {
-            post(from, ActorKind.GATEWAY, wire);
-        } else {
-            environment.transmit(this, from, other, ActorKind.GATEWAY, wire);
-        }
     }
 
     public void end(SimCall call, SimCall.Status status, long index, @Nullable Object answer) {
@@ -333,7 +343,7 @@ public final class SimNode {
 
     // ---- what is seen from outside
 
-    StoreShell store() {
+    SimStore store() {
         return store;
     }
 
@@ -440,16 +450,23 @@ public final class SimNode {
         return replica == null ? null : replica.groupId();
     }
 
+    private @Nullable SimReplicaActors actors() {
+        return replica == null ? null : replica.actors();
+    }
+
     public @Nullable Election election() {
-        return replica == null ? null : replica.election();
+        SimReplicaActors actors = actors();
+        return actors == null ? null : actors.election();
     }
 
     public @Nullable ReplicatedLog log() {
-        return replica == null ? null : replica.log();
+        SimReplicaActors actors = actors();
+        return actors == null ? null : actors.log();
     }
 
     public @Nullable Machine<?> machine() {
-        return replica == null ? null : replica.machine();
+        SimReplicaActors actors = actors();
+        return actors == null ? null : actors.machine();
     }
 
     /** Whether its Log leads. */

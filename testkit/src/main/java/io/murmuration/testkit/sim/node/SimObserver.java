@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.model.ElectionRpc;
@@ -26,7 +27,7 @@ public interface SimObserver {
     default void says(SimNode node, String other, LogRpc message) {}
 
     /** An actor of a node takes what came from another node for its own group's. */
-    default void heard(SimNode node, Message.Wire wire) {}
+    default void heard(SimNode node, Wire wire) {}
 
     /** A node's Election changes its role. */
     default void became(SimNode node, Role role, long term) {}

@@ -2,7 +2,7 @@ package io.murmuration.testkit.sim.node;
 
 import java.util.Arrays;
 
-/** When each actor of a replica is to be woken. One timer for each; one that rings too early is left alone. Mutable. */
+/** The one timer of each actor of a replica. Not thread-safe. */
 final class SimTimers {
     private final long[] armedAt = new long[ActorKind.COUNT];
 
@@ -15,17 +15,12 @@ final class SimTimers {
         armedAt[actor.slot()] = Long.MAX_VALUE;
     }
 
-    /** Returns whether a timer is to be set for this time. */
-    boolean arm(ActorKind actor, long at) {
-        long armed = armedAt[actor.slot()];
-        if (at == Long.MAX_VALUE || (armed != Long.MAX_VALUE && armed - at <= 0)) {
-            return false;
-        }
+    /** Replaces the actor's timer. */
+    void arm(ActorKind actor, long at) {
         armedAt[actor.slot()] = at;
-        return true;
     }
 
-    /** Whether this timer is still the one that is meant: an earlier one may have been set since. */
+    /** Whether this timer is still the one that is meant: another may have replaced it. */
     boolean armed(ActorKind actor, long at) {
         return armedAt[actor.slot()] == at;
     }

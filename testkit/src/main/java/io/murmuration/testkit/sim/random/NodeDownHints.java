@@ -1,9 +1,9 @@
 package io.murmuration.testkit.sim.random;
 
+import io.murmuration.actor.ElectionMessage;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.FaultProfile;
-import io.murmuration.testkit.sim.node.Message;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import java.util.Set;
@@ -106,7 +106,7 @@ public final class NodeDownHints {
     private static void tell(SimNode other, String gone) {
         for (SimNode replica : other.host().nodes()) {
             if (replica.hears(ActorKind.ELECTION)) {
-                replica.post(ActorKind.HEARTBEATS, ActorKind.ELECTION, new Message.Departed(gone));
+                replica.post(ActorKind.HEARTBEATS, ActorKind.ELECTION, new ElectionMessage.Gone(gone));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.random;
 
+import io.murmuration.actor.Wire;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.Workload;
@@ -8,7 +9,6 @@ import io.murmuration.testkit.sim.check.LeadershipChecker;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.Environment;
-import io.murmuration.testkit.sim.node.Message;
 import io.murmuration.testkit.sim.node.NodeLimits;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimHost;
@@ -95,7 +95,7 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     }
 
     @Override
-    public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Message.Wire message) {
+    public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
         world.transmit(node, from, other, to, message);
     }
 
@@ -120,8 +120,8 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     }
 
     @Override
-    public void askAgain(SimNode node) {
-        world.askAgain(node);
+    public long memoryBytesMax() {
+        return world.profile().memoryBytesMax();
     }
 
     @Override

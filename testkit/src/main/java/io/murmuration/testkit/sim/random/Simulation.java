@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.random;
 
+import io.murmuration.actor.Wire;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.Violation;
@@ -74,6 +75,7 @@ public final class Simulation {
         profile.faults.addAll(leadership.faults);
         SimRandom upgrading = new SimRandom(~seed + 5);
         profile.drawLater(leadership.others(allowed), upgrading);
+        profile.drawMemory(leadership.others(allowed), new SimRandom(~seed + 7));
         this.incidents = new SimRandom(~seed + 6);
         if (!profile.faults.isEmpty() || allowed.size() < Fault.values().length) {
             profile.drawIncident(leadership.others(allowed), among.count == 1, incidents);
@@ -227,7 +229,7 @@ public final class Simulation {
         add(localAt[channel], node, node.lifeOf(to), from.word(), to, message);
     }
 
-    void transmit(SimNode node, ActorKind from, String other, ActorKind to, Message.Wire message) {
+    void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
         SimNode receiver = groups.get(node.place()).node(other);
         String sender = (from == ActorKind.HEARTBEATS ? node.name() : node.label()) + "/" + from.word();
         long at = network.arrival(node, from, receiver, to, now);
@@ -281,11 +283,6 @@ public final class Simulation {
 
     void startAnew(SimNode node) {
         later(node, ActorKind.STORE, 200 * FaultProfile.MILLI, " starts its replica anew", node::begin);
-    }
-
-    void askAgain(SimNode node) {
-        long pause = node.group().electionTimeout().toNanos() / 2;
-        later(node, ActorKind.STORE, pause, " asks again", () -> node.receive(ActorKind.GROUP, new Message.AskAgain()));
     }
 
     void beforeEffect(SimNode node) {

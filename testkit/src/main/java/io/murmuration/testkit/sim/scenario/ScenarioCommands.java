@@ -1,9 +1,11 @@
 package io.murmuration.testkit.sim.scenario;
 
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.Wire;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.snapshot.Effect.TakeNow;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Message;
@@ -214,7 +216,7 @@ final class ScenarioCommands {
                     new ClientRpc.Proposal(++serials, new Encoded(0, ScenarioFormatter.NOBODYS, new byte[bytes])));
         }
         ClientRpc propose = new ClientRpc.Propose(NOBODY, ++batches, 0, 1, proposals);
-        Message.Wire wire = new Message.Wire(node.groupId(), new Peer(node.name(), NOBODY), propose);
+        Wire wire = new Wire(node.groupId(), new Peer(node.name(), NOBODY), propose);
         environment().act(node, () -> node.receive(ActorKind.LOG, wire));
     }
 
@@ -381,7 +383,7 @@ final class ScenarioCommands {
     private void snapshot(ScenarioArguments words) {
         SimNode node = running(words);
         require(node.hears(ActorKind.MACHINE), "The replica of " + node.name() + " does not run.");
-        environment().act(node, () -> node.receive(ActorKind.MACHINE, new TakeNow()));
+        environment().act(node, () -> node.receive(ActorKind.MACHINE, new SnapshotsMessage.TakeNow()));
     }
 
     private void damage(ScenarioArguments words) {
@@ -425,7 +427,8 @@ final class ScenarioCommands {
     private void gone(SimNode gone, List<SimNode> others) {
         for (SimNode other : others) {
             if (other != gone && other.hears(ActorKind.ELECTION)) {
-                environment().act(other, () -> other.receive(ActorKind.ELECTION, new Message.Departed(gone.name())));
+                environment()
+                        .act(other, () -> other.receive(ActorKind.ELECTION, new ElectionMessage.Gone(gone.name())));
             }
         }
     }

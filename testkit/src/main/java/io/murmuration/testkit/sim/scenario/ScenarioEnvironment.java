@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.scenario;
 
-import io.murmuration.core.election.Effect.Fence;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.Wire;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.model.LostPatience;
 import io.murmuration.testkit.sim.Violation;
@@ -8,7 +9,6 @@ import io.murmuration.testkit.sim.check.InvariantChecker;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.Environment;
-import io.murmuration.testkit.sim.node.Message;
 import io.murmuration.testkit.sim.node.NodeLimits;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -78,7 +78,7 @@ public final class ScenarioEnvironment implements Environment {
 
     @Override
     public void post(SimNode node, ActorKind from, ActorKind to, Object message) {
-        if (message instanceof Fence) {
+        if (message instanceof LogMessage.Fence) {
             fences++;
         }
         Path path = new Path(from, to);
@@ -91,7 +91,7 @@ public final class ScenarioEnvironment implements Environment {
     }
 
     @Override
-    public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Message.Wire message) {
+    public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
         Letter letter = new Letter(node, node(other), to, message);
         if (network.isCut(node.name(), other)) {
             messageLog.tell(letter, false);
@@ -102,7 +102,7 @@ public final class ScenarioEnvironment implements Environment {
 
     @Override
     public void wake(SimNode node, ActorKind actor, long local) {
-        timers.add(new Timer(node, actor, node.lifeOf(actor), local, false));
+        timers.add(new Timer(node, actor, node.lifeOf(actor), local));
     }
 
     @Override
@@ -122,12 +122,6 @@ public final class ScenarioEnvironment implements Environment {
     @Override
     public void startAnew(SimNode node) {
         deed(node, node::begin);
-    }
-
-    @Override
-    public void askAgain(SimNode node) {
-        long local = node.nanos() + ELECTION_TIMEOUT.toNanos() / 2;
-        timers.add(new Timer(node, ActorKind.GROUP, node.lifeOf(ActorKind.STORE), local, true));
     }
 
     @Override
@@ -229,7 +223,7 @@ public final class ScenarioEnvironment implements Environment {
     }
 
     private String local(Object message) {
-        return message instanceof Message.Wire wire ? formatter.of(wire.body()) : ScenarioMessageLog.inside(message);
+        return message instanceof Wire wire ? formatter.of(wire.body()) : ScenarioMessageLog.inside(message);
     }
 
     /** Syncs the disk once: what was written before that sync began. Returns false if there was nothing to do. */
@@ -349,13 +343,7 @@ public final class ScenarioEnvironment implements Environment {
         SimNode node = timer.node();
         node.clock().advance(Math.max(0, timer.local() - node.nanos()));
         transcript.newRound();
-        act(node, () -> {
-            if (timer.asks()) {
-                node.receive(ActorKind.GROUP, new Message.AskAgain());
-            } else {
-                node.wake(timer.actor());
-            }
-        });
+        act(node, () -> node.wake(timer.actor()));
     }
 
     // ---- what commands ask for

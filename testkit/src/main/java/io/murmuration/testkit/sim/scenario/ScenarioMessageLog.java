@@ -1,15 +1,11 @@
 package io.murmuration.testkit.sim.scenario;
 
-import io.murmuration.core.apply.Effect.Take;
-import io.murmuration.core.log.Effect.Covered;
-import io.murmuration.core.log.Effect.Restore;
-import io.murmuration.core.log.Effect.Unneeded;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.SnapshotRpc;
-import io.murmuration.core.snapshot.Effect.Compact;
-import io.murmuration.core.snapshot.Effect.Install;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.Message;
@@ -103,17 +99,20 @@ final class ScenarioMessageLog {
 
     /** What one actor of a node says to another one. */
     static String inside(Object message) {
-        if (message instanceof Compact compact) {
+        if (message instanceof SnapshotsMessage.Compact compact) {
             return "here is " + ScenarioFormatter.of(compact.snapshot());
         }
-        if (message instanceof Install install) {
+        if (message instanceof SnapshotsMessage.MembersAre) {
+            return "the members";
+        }
+        if (message instanceof SnapshotsMessage.Install install) {
             return "install the snapshot at " + install.last();
         }
-        if (message instanceof Take take) {
-            return "here is an image of the state at " + take.image().last();
+        if (message instanceof SnapshotsMessage.Take take) {
+            return "here is an image of the state at " + take.last();
         }
-        return message instanceof Restore restore
-                ? "go on from the snapshot at " + restore.index()
+        return message instanceof MachineMessage.Restore restore
+                ? "go on from the snapshot at " + restore.image().last().index()
                 : EventFormatter.of(message);
     }
 
@@ -124,15 +123,17 @@ final class ScenarioMessageLog {
         if (message instanceof Message.Loaded loaded && loaded.bytes() == null) {
             return "cannot read the snapshot at " + loaded.id().index();
         }
-        if (message instanceof Restore restore) {
-            return "goes on from the snapshot at " + restore.index();
+        if (message instanceof MachineMessage.Restore restore) {
+            return "goes on from the snapshot at " + restore.image().last().index();
         }
-        if (message instanceof Message.Seed seed) {
+        if (message instanceof SnapshotsMessage.Seed seed) {
             return "must ask others for a state that reaches " + seed.index();
         }
-        if (message instanceof Unneeded unneeded) {
+        if (message instanceof SnapshotsMessage.Unneeded unneeded) {
             return "hears that the snapshot at " + unneeded.index() + " is not needed";
         }
-        return message instanceof Covered covered ? "may delete what is older than " + covered.index() : null;
+        return message instanceof SnapshotsMessage.Covered covered
+                ? "may delete what is older than " + covered.index()
+                : null;
     }
 }

@@ -1,7 +1,7 @@
 package io.murmuration.testkit.sim.scenario;
 
+import io.murmuration.actor.Wire;
 import io.murmuration.testkit.sim.node.ActorKind;
-import io.murmuration.testkit.sim.node.Message;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ final class ScenarioNetwork {
      * @param actor who receives it there
      * @param message what it says
      */
-    record Letter(SimNode from, SimNode to, ActorKind actor, Message.Wire message) {}
+    record Letter(SimNode from, SimNode to, ActorKind actor, Wire message) {}
 
     /**
      * Some of the ways between nodes.

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.scenario;
 
+import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.model.Ballot;
@@ -20,7 +21,6 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.testkit.sim.check.InvariantChecker;
 import io.murmuration.testkit.sim.node.ActorKind;
-import io.murmuration.testkit.sim.node.Message;
 import io.murmuration.testkit.sim.node.SimCall;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;
@@ -62,7 +62,7 @@ final class ScenarioObserver implements SimObserver {
     }
 
     @Override
-    public void heard(SimNode node, Message.Wire wire) {
+    public void heard(SimNode node, Wire wire) {
         checker.heard(node, wire);
     }
 

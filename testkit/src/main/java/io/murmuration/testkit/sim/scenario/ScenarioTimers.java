@@ -11,20 +11,10 @@ import org.jspecify.annotations.Nullable;
 final class ScenarioTimers {
     private final List<Timer> timers = new ArrayList<>();
 
-    /**
-     * An actor's timer by its node's clock, or the founding's wish to ask again.
-     *
-     * @param node whose
-     * @param actor who is woken
-     * @param life the life that is meant: of the actor, or of the Store if the founding asks
-     * @param local when, by the node's clock
-     * @param asks whether the founding asks again
-     */
-    record Timer(SimNode node, ActorKind actor, long life, long local, boolean asks) {
+    /** The timer of one instance of an actor, by its node's clock. */
+    record Timer(SimNode node, ActorKind actor, long life, long local) {
         boolean isMeant() {
-            return node.hears(actor)
-                    && node.lifeOf(asks ? ActorKind.STORE : actor) == life
-                    && (asks || node.armed(actor, local));
+            return node.hears(actor) && node.lifeOf(actor) == life && node.armed(actor, local);
         }
     }
 

@@ -1,16 +1,18 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.StoreMessage;
+
 /** Writes for one replica: what StoreActor is in production, above a {@link SimDisk} that stays. */
-final class StoreShell {
+final class SimStore {
     private final SimNode node;
     private final SimDisk disk;
 
-    StoreShell(SimNode node, SimDisk disk) {
+    SimStore(SimNode node, SimDisk disk) {
         this.node = node;
         this.disk = disk;
     }
 
-    void write(Message.Write write) {
+    void write(StoreMessage.Write write) {
         if (disk.full() && node.random().nextBoolean()) {
             // What the embedded journal does: it trusts itself no more, and its process ends.
             throw new Environment.Crash();
@@ -32,8 +34,17 @@ final class StoreShell {
         }
         for (SimDisk.Waiting write : done) {
             if (write.life() == node.lifeOf(ActorKind.STORE)) {
-                node.post(ActorKind.STORE, write.owner(), new Message.Written(write.sequence()));
+                acknowledge(write.owner(), write.sequence());
             }
         }
+    }
+
+    private void acknowledge(StoreMessage.Owner owner, long sequence) {
+        ActorKind to = switch (owner) {
+            case GROUP -> ActorKind.GROUP;
+            case ELECTION -> ActorKind.ELECTION;
+            case LOG -> ActorKind.LOG;
+        };
+        node.post(ActorKind.STORE, to, new StoreMessage.Written(owner, sequence));
     }
 }

@@ -1,6 +1,6 @@
-package io.murmuration.actor.replica;
+package io.murmuration.actor.driver;
 
-import static io.murmuration.actor.replica.NodeMemoryBudget.AS_IT_IS;
+import static io.murmuration.actor.driver.MemoryBudget.UNCHANGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
@@ -8,16 +8,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Who gives back how much, and when. */
-class NodeMemoryBudgetTest {
+public class MemoryBudgetTest {
     /** For tests of actors that share it with nobody. */
-    static final NodeMemoryBudget PLENTY = new NodeMemoryBudget(Long.MAX_VALUE, System::nanoTime);
+    public static final MemoryBudget PLENTY = new MemoryBudget(Long.MAX_VALUE, System::nanoTime);
 
     private static final long MIB = 1 << 20;
 
     private final AtomicLong now = new AtomicLong();
-    private final NodeMemoryBudget memory = new NodeMemoryBudget(100 * MIB, now::get);
-    private final NodeMemoryBudget.Part large = memory.join();
-    private final NodeMemoryBudget.Part small = memory.join();
+    private final MemoryBudget memory = new MemoryBudget(100 * MIB, now::get);
+    private final MemoryBudget.Part large = memory.join();
+    private final MemoryBudget.Part small = memory.join();
 
     private void pass() {
         now.addAndGet(TimeUnit.SECONDS.toNanos(1));
@@ -25,8 +25,8 @@ class NodeMemoryBudgetTest {
 
     @Test
     void nobodyIsToldAnythingWhileHalfOfItIsFree() {
-        assertThat(large.adjust(49 * MIB)).isEqualTo(AS_IT_IS);
-        assertThat(small.adjust(MIB)).isEqualTo(AS_IT_IS);
+        assertThat(large.adjust(49 * MIB)).isEqualTo(UNCHANGED);
+        assertThat(small.adjust(MIB)).isEqualTo(UNCHANGED);
     }
 
     @Test
@@ -37,7 +37,7 @@ class NodeMemoryBudgetTest {
 
         pass();
         assertThat(large.adjust(20 * MIB)).isEqualTo(Long.MAX_VALUE);
-        assertThat(large.adjust(20 * MIB)).isEqualTo(AS_IT_IS);
+        assertThat(large.adjust(20 * MIB)).isEqualTo(UNCHANGED);
         assertThat(small.adjust(MIB)).isEqualTo(Long.MAX_VALUE);
     }
 
@@ -45,7 +45,7 @@ class NodeMemoryBudgetTest {
     void isAskedForTenTimesASecondAtMost() {
         large.adjust(60 * MIB);
 
-        assertThat(large.adjust(61 * MIB)).isEqualTo(AS_IT_IS);
+        assertThat(large.adjust(61 * MIB)).isEqualTo(UNCHANGED);
         pass();
         assertThat(large.adjust(62 * MIB)).isEqualTo(50 * MIB);
     }

@@ -1,0 +1,54 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.core.founding.Founding;
+import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the gateway and the operator why a replica has not joined its group, and who the members are. */
+final class BootstrapReporter {
+    private final Founding core;
+    private final GroupDriver.Host host;
+    private @Nullable String obstacle;
+    private Members members = Members.NONE;
+
+    BootstrapReporter(Founding core, GroupDriver.Host host) {
+        this.core = core;
+        this.host = host;
+    }
+
+    /** Called after the core has handled a message from another node. */
+    void heard(Peer from, FoundingRpc rpc, boolean joined) {
+        host.logOnce(core.stranger(from).orElse(null), true);
+        reportObstacle(joined);
+        if (rpc instanceof FoundingRpc.Knows known
+                && known.group().equals(core.elsewhere().orElse(null))) {
+            announce(known.members());
+        }
+        if (rpc instanceof FoundingRpc.AreYouEmpty) {
+            host.guide(from.node(), members);
+        }
+    }
+
+    /** Logs each obstacle once. The gateway gets the current one, and passes it on to callers. */
+    void reportObstacle(boolean joined) {
+        String why = core.obstacle().orElse(null);
+        host.logOnce(why, core.needsOperator());
+        if (joined || why == null || why.equals(obstacle)) {
+            return;
+        }
+        obstacle = why;
+        host.toGateway(new GatewayMessage.ReplicaDown(core.needsOperator() ? "waiting" : "founding", why));
+        core.elsewhere().ifPresent(id -> host.toGateway(new GatewayMessage.GroupIs(id)));
+    }
+
+    /** The gateway looks for the leader among the current members, which may differ from the initial ones. */
+    void announce(Members current) {
+        if (!current.equals(members)) {
+            members = current;
+            host.toGateway(new GatewayMessage.MembersAre(current));
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.core.client.Client;
+import io.murmuration.core.client.Effect;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Peer;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes a gateway's messages to its {@link Client} and sends the client's requests to the leader. The effects that
+ * concern callers go to the {@link Host}. Not thread-safe.
+ */
+public final class ClientDriver implements Effect.Port {
+    /** The gateway, which holds the callers' pending results. */
+    public interface Host extends DriverHost {
+        /** Sends to the log of this node's replica; called only while that runs. */
+        void toLog(Wire wire);
+
+        /** Sends {@link GatewayMessage.Flush} to the gateway itself, behind the messages that are waiting. */
+        void flushSoon();
+
+        void answer(Effect.Answer answer);
+
+        void queryAnswer(Effect.QueryAnswer answer);
+
+        void settled(Effect.Settled settled);
+
+        void fail(Effect.Fail fail);
+
+        /** Has the state machine serve reads; called only while the replica runs. */
+        void read(Effect.Query reads);
+    }
+
+    private final String group;
+    private final String node;
+    private final Client core;
+    private final Host host;
+    private final WakeTimer timer;
+    private @Nullable UUID id;
+    private boolean replicaUp;
+
+    public ClientDriver(String group, String node, Client core, Host host) {
+        this.group = group;
+        this.node = node;
+        this.core = core;
+        this.host = host;
+        this.timer = new WakeTimer(host);
+    }
+
+    /** The group's id, or null until it is known. */
+    public @Nullable UUID groupId() {
+        return id;
+    }
+
+    /** Handles a message about the protocol or the replica. */
+    public void receive(GatewayMessage message) {
+        perform(decide(message, host.nanos()));
+        updateTimer();
+    }
+
+    /** This node's replica of the group runs from now on. */
+    public void replicaUp(UUID groupId) {
+        replicaUp = true;
+        perform(core.up(adopt(groupId), host.nanos()));
+        updateTimer();
+    }
+
+    /** Performs the effects of a request that the gateway has passed to the core itself. */
+    public void perform(List<Effect> effects) {
+        for (Effect effect : effects) {
+            host.beforeEffect(effect);
+            effect.to(this);
+        }
+    }
+
+    /** Called after a batch of {@link #perform} calls. */
+    public void updateTimer() {
+        timer.ensure(core.wakeAt());
+    }
+
+    private List<Effect> decide(GatewayMessage message, long now) {
+        if (message instanceof Wire wire) {
+            return fromNode(wire, now);
+        } else if (message instanceof GatewayMessage.Flush) {
+            return core.flush(now);
+        } else if (message instanceof GatewayMessage.Wake) {
+            timer.fired();
+            return core.wake(now);
+        } else if (message instanceof GatewayMessage.LeaderIs m) {
+            // The last message of a stopped election may arrive after ReplicaDown, and nothing would correct it.
+            return replicaUp ? core.leaderIs(m.term(), m.leader(), now) : List.of();
+        } else if (message instanceof GatewayMessage.MembersAre m) {
+            return core.membersAre(m.members(), now);
+        } else if (message instanceof GatewayMessage.AskThese m) {
+            return core.members(m.nodes(), now);
+        } else if (message instanceof ElectionMessage.Gone m) {
+            return core.gone(m.node(), now);
+        } else if (message instanceof GatewayMessage.GroupIs m) {
+            return core.known(adopt(m.group()), now);
+        } else if (message instanceof GatewayMessage.ReplicaDown m) {
+            replicaUp = false;
+            core.recovering(m.role().equals("recovering"));
+            return core.down(m.why(), now);
+        } else if (message instanceof GatewayMessage.Close m) {
+            return core.close(m.why(), now);
+        }
+        throw new IllegalArgumentException("The gateway cannot handle " + message + ".");
+    }
+
+    private List<Effect> fromNode(Wire wire, long now) {
+        if (id == null || !id.equals(wire.group()) || !(wire.body() instanceof ClientRpc rpc)) {
+            host.log().debug("[{}/{}] dropped (not of this group) from={}", group, node, wire.from());
+            return List.of();
+        }
+        host.accepted(wire);
+        return core.received(wire.from().node(), rpc, now);
+    }
+
+    /** Returns whether this id replaces that of another group of the same name. */
+    private boolean adopt(UUID groupId) {
+        boolean replaces = id != null && !id.equals(groupId);
+        id = groupId;
+        return replaces;
+    }
+
+    @Override
+    public void send(Effect.Send send) {
+        Wire wire = new Wire(id, new Peer(node, send.rpc().life()), send.rpc());
+        if (replicaUp && send.node().equals(node)) {
+            host.toLog(wire);
+        } else {
+            host.send(Endpoint.LOG, send.node(), wire);
+        }
+    }
+
+    @Override
+    public void sendQuery(Effect.SendQuery send) {
+        host.send(
+                Endpoint.GATEWAY,
+                send.node(),
+                new Wire(id, new Peer(node, send.rpc().life()), send.rpc()));
+    }
+
+    @Override
+    public void answer(Effect.Answer answer) {
+        host.answer(answer);
+    }
+
+    @Override
+    public void queryAnswer(Effect.QueryAnswer answer) {
+        host.queryAnswer(answer);
+    }
+
+    @Override
+    public void settled(Effect.Settled settled) {
+        host.settled(settled);
+    }
+
+    @Override
+    public void fail(Effect.Fail fail) {
+        host.fail(fail);
+    }
+
+    @Override
+    public void query(Effect.Query query) {
+        if (replicaUp) {
+            host.read(query);
+        }
+    }
+
+    @Override
+    public void flushSoon(Effect.FlushSoon flush) {
+        host.flushSoon();
+    }
+
+    @Override
+    public void report(Effect.Report report) {
+        host.log().info("[{}/{}] {}", group, node, report.sentence());
+    }
+}

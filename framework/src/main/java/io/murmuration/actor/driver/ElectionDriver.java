@@ -1,0 +1,235 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.StatusPart;
+import io.murmuration.actor.StoreMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.core.election.Effect;
+import io.murmuration.core.election.Election;
+import io.murmuration.core.election.Role;
+import io.murmuration.core.election.View;
+import io.murmuration.core.model.Ballot;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.ElectionRpc;
+import io.murmuration.core.model.HandOverStep;
+import io.murmuration.core.model.StoreRecord;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Passes messages to an {@link Election} and performs its effects in order. Not thread-safe. */
+public final class ElectionDriver implements Effect.Port {
+    /** The node's failure detection, which all groups share. */
+    public interface FailureDetector {
+        /** Asks for {@link ElectionMessage.Gone} when the process of one of these nodes ends. */
+        void watchProcesses(List<String> nodes);
+
+        /** Asks for {@link ElectionMessage.Silent} when one of these nodes is no longer heard. */
+        void relyOn(List<String> nodes);
+
+        /** Asks for {@link ElectionMessage.Drained} after the messages that arrived during a pause of this process. */
+        void drain();
+    }
+
+    private final ReplicaId replica;
+    private final Election core;
+    private final ReplicaHost host;
+    private final FailureDetector detector;
+    private final WakeTimer timer;
+    private List<String> watched = List.of();
+
+    /** Whether heartbeats may be batched with those of other groups. Those that a read waits for are not. */
+    private boolean batching;
+
+    /** The timer may fire less than an election timeout early, so a quiescent group is not woken between two rounds. */
+    public ElectionDriver(
+            ReplicaId replica, Election core, Duration electionTimeout, ReplicaHost host, FailureDetector detector) {
+        this.replica = replica;
+        this.core = core;
+        this.host = host;
+        this.detector = detector;
+        this.timer = new WakeTimer(host, electionTimeout.toNanos());
+    }
+
+    /** Called once, before any message. */
+    public void start() {
+        perform(core.start(host.nanos()));
+    }
+
+    /** Handles one message. An exception means that the whole replica must stop. */
+    public void receive(ElectionMessage message) {
+        // All groups of a node get these at the same time.
+        batching = message instanceof ElectionMessage.Together
+                || message instanceof ElectionMessage.Wake
+                || message instanceof ElectionMessage.Silent;
+        perform(decide(message, host.nanos()));
+    }
+
+    public StatusPart status() {
+        return new StatusPart.OfElection(core.view(host.nanos()));
+    }
+
+    private List<Effect> decide(ElectionMessage message, long now) {
+        if (message instanceof Wire wire) {
+            return fromNode(wire, now);
+        } else if (message instanceof ElectionMessage.Together m) {
+            return fromNode(m.wire(), now);
+        } else if (message instanceof ElectionMessage.ConfirmRead m) {
+            return core.confirmRead(m.asker(), m.life(), m.id(), m.index(), m.term(), now);
+        } else if (message instanceof ElectionMessage.LeaderHeard m) {
+            return core.leaderHeard(m.term(), m.leader(), now);
+        } else if (message instanceof StoreMessage.Written m) {
+            return core.written(m.sequence(), now);
+        } else if (message instanceof ElectionMessage.Fenced m) {
+            return core.fenced(m.term(), m.attempt(), m.last(), m.members(), m.mayStand(), now);
+        } else if (message instanceof ElectionMessage.TermSeen m) {
+            return core.termSeen(m.term(), now);
+        } else if (message instanceof ElectionMessage.MembersChanged m) {
+            return core.membersChanged(m.members(), m.mayStand(), now);
+        } else if (message instanceof ElectionMessage.SteppedDown m) {
+            return core.steppedDown(m.term(), now);
+        } else if (message instanceof ElectionMessage.LogPulse m) {
+            return core.logPulse(m.last(), m.commit(), m.durable(), m.written(), now);
+        } else if (message instanceof ElectionMessage.MachinePulse m) {
+            return core.machinePulse(m.applied(), now);
+        } else if (message instanceof ElectionMessage.HandOver m) {
+            return core.handOver(m.term(), m.step(), now);
+        } else if (message instanceof ElectionMessage.SuspendLease m) {
+            core.suspendLease(m.term(), m.suspended());
+            return List.of();
+        } else if (message instanceof ElectionMessage.Retire) {
+            return core.retire(now);
+        } else if (message instanceof ElectionMessage.Silent m) {
+            return core.silent(m.node(), m.since(), now);
+        } else if (message instanceof ElectionMessage.Gone m) {
+            return core.gone(m.node(), now);
+        } else if (message instanceof ElectionMessage.Wake) {
+            timer.fired();
+            return core.wake(now);
+        } else if (message instanceof ElectionMessage.Drained) {
+            return core.drained(now);
+        }
+        throw new IllegalArgumentException("The election cannot handle " + message + ".");
+    }
+
+    private List<Effect> fromNode(Wire wire, long now) {
+        if (!(wire.body() instanceof ElectionRpc rpc)) {
+            return List.of();
+        }
+        if (!replica.owns(wire)) {
+            host.toGroup(new GroupMessage.OtherGroup(wire.from().node()));
+            return List.of();
+        }
+        host.accepted(wire);
+        return core.received(wire.from(), rpc, now);
+    }
+
+    private void perform(List<Effect> effects) {
+        for (Effect effect : effects) {
+            host.beforeEffect(effect);
+            effect.to(this);
+        }
+        List<String> nodes = core.near();
+        if (!nodes.equals(watched)) {
+            watched = nodes;
+            detector.watchProcesses(nodes);
+        }
+        timer.ensure(core.wakeAt());
+    }
+
+    @Override
+    public void send(String node, ElectionRpc message) {
+        boolean beat = message instanceof ElectionRpc.Heartbeat || message instanceof ElectionRpc.HeartbeatReply;
+        host.send(batching && beat ? Endpoint.ELECTION_BATCHED : Endpoint.ELECTION, node, replica.wire(message));
+    }
+
+    @Override
+    public void answer(String node, ClientRpc message) {
+        replica.reply(host, node, message);
+    }
+
+    @Override
+    public void persist(long sequence, Ballot ballot) {
+        List<StoreRecord> records = List.of(new StoreRecord.BallotCast(ballot));
+        host.toStore(new StoreMessage.Write(StoreMessage.Owner.ELECTION, sequence, records));
+    }
+
+    @Override
+    public void fence(long term, long attempt) {
+        host.toLog(new LogMessage.Fence(term, attempt));
+    }
+
+    @Override
+    public void lead(long term) {
+        host.toLog(new LogMessage.Lead(term));
+    }
+
+    @Override
+    public void follow(long term, String leader) {
+        host.toLog(new LogMessage.Follow(term, leader));
+    }
+
+    @Override
+    public void resign(long term) {
+        host.toLog(new LogMessage.Resign(term));
+    }
+
+    @Override
+    public void leaderIs(long term, @Nullable String leader) {
+        host.toGateway(new GatewayMessage.LeaderIs(term, leader));
+        host.toGroup(new GroupMessage.LeaderKnown(leader != null));
+        Logger log = host.log();
+        if (log.isInfoEnabled()) {
+            String role = core.view(host.nanos()).role().word();
+            log.info("[{} {} {}] leader changed leader={}", replica.label(), term, role, leader);
+        }
+    }
+
+    @Override
+    public void askLogPulse() {
+        host.toLog(new LogMessage.Pulse());
+    }
+
+    @Override
+    public void askMachinePulse() {
+        host.toMachine(new MachineMessage.Pulse());
+    }
+
+    @Override
+    public void drain() {
+        detector.drain();
+    }
+
+    @Override
+    public void became(Role role, long term, String why) {
+        host.log().info("[{} {} {}] role changed ({})", replica.label(), term, role.word(), why);
+    }
+
+    @Override
+    public void handOver(long term, HandOverStep step) {
+        host.toLog(new LogMessage.HandOver(term, step));
+    }
+
+    @Override
+    public void relieved() {
+        host.toGroup(new GroupMessage.Relieved());
+    }
+
+    @Override
+    public void doze(List<String> nodes) {
+        detector.relyOn(nodes);
+        host.toLog(new LogMessage.Doze(!nodes.isEmpty()));
+    }
+
+    @Override
+    public void warn(String what) {
+        View view = core.view(host.nanos());
+        host.log()
+                .warn("[{} {} {}] {}", replica.label(), view.term(), view.role().word(), what);
+    }
+}

@@ -1,0 +1,324 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.StoreMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.core.founding.Founding;
+import io.murmuration.core.founding.HaltedReplica;
+import io.murmuration.core.founding.PeerMonitor;
+import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.StartingPoint;
+import io.murmuration.core.model.StoreRecord;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a replica from its recovered journal to the start of its actors, by driving {@link Founding}. Afterwards it
+ * handles the messages about membership that do not go through the log. Not thread-safe.
+ */
+public final class GroupDriver implements Founding.Port {
+    /**
+     * The settings of the replica.
+     *
+     * @param group the group's name
+     * @param electionTimeoutNanos T
+     * @param probes whether the replica may send the messages of {@link FeatureLevel#LINEAGE}
+     * @param keptHistories the tokens with which an operator has lifted a halt
+     */
+    public record Settings(String group, long electionTimeoutNanos, boolean probes, Collection<String> keptHistories) {}
+
+    /** The actor or simulated node that supervises the replica. Its timer sends {@link GroupMessage.Tick}. */
+    public interface Host extends DriverHost {
+        long millis();
+
+        /** The nodes whose addresses are known. */
+        Collection<String> nodes();
+
+        /** Called only after {@link #startActors}. */
+        void toLog(LogMessage message);
+
+        void toStore(StoreMessage.Write write);
+
+        void toGateway(GatewayMessage message);
+
+        void toGroup(GroupMessage message);
+
+        /** Sends the addresses of the members to a node that looks for the group. */
+        void guide(String node, Members members);
+
+        /** Logs a sentence unless it is null or was logged before. */
+        void logOnce(@Nullable String sentence, boolean warning);
+
+        /** The replica belongs to a group. The host finds its newest snapshot and calls {@link #startFrom}. */
+        void joined(ReplicaId replica, boolean firstTime);
+
+        /** An operator has lifted the halt that was passed to {@link #startFrom}. */
+        void haltLifted();
+
+        /** The replica stays halted, and its actors do not start. */
+        void halted();
+
+        /** Starts election, log and state machine. */
+        void startActors();
+    }
+
+    private final Settings settings;
+    private final Founding core;
+    private final Host host;
+    private final BootstrapReporter reporter;
+    private final StoreRecord.@Nullable Erased tombstone;
+    private Recovered journal;
+    private Members members = Members.NONE;
+    private long writes;
+    private boolean ticking;
+    private boolean running;
+    private @Nullable ReplicaId replica;
+    private @Nullable PeerDriver peers;
+
+    /** What follows the write in flight, unless it is one of the core's. */
+    private @Nullable Runnable afterWrite;
+
+    public GroupDriver(Settings settings, Founding core, Recovered journal, Host host) {
+        this.settings = settings;
+        this.core = core;
+        this.journal = journal;
+        this.host = host;
+        this.tombstone = journal.metadata().erased();
+        this.reporter = new BootstrapReporter(core, host);
+    }
+
+    /** The reply to a node that has spoken for a deleted group, or null if this is not that group's tombstone. */
+    public static @Nullable Wire replyOfTombstone(StoreRecord.@Nullable Erased tombstone, Wire asked, String node) {
+        return tombstone != null && tombstone.deleted() && tombstone.group().equals(asked.group())
+                ? new Wire(
+                        tombstone.group(),
+                        new Peer(node, tombstone.incarnation()),
+                        new FoundingRpc.Deleted(tombstone.group(), tombstone.deletedAt()))
+                : null;
+    }
+
+    /** Called once, before any message. */
+    public void start() {
+        core.contacts(host.nodes());
+        perform(core.start(journal));
+        keepTicking();
+    }
+
+    /** The content of the journal. Its entries are dropped when the replica starts, because the log then owns them. */
+    public Recovered journal() {
+        return journal;
+    }
+
+    /** The halted replica, or null unless it has halted. */
+    public @Nullable HaltedReplica halted() {
+        return peers == null ? null : peers.halted();
+    }
+
+    /** Handles one message. */
+    public void receive(GroupMessage message) {
+        if (message instanceof Wire wire) {
+            if (wire.body() instanceof FoundingRpc rpc) {
+                fromNode(wire, rpc);
+            }
+        } else if (message instanceof StoreMessage.Written) {
+            written();
+        } else if (message instanceof GroupMessage.Tick) {
+            tick();
+        } else if (message instanceof GroupMessage.Identify m) {
+            perform(core.identify(m.node()));
+        } else if (message instanceof GroupMessage.Invite m) {
+            perform(core.invite(m.peer()));
+        } else if (message instanceof GroupMessage.MembersAre m) {
+            members = m.members();
+            core.membersAre(members);
+            reporter.announce(members);
+            toMonitor(monitor -> monitor.membersAre(members));
+        } else if (message instanceof GroupMessage.LevelIs m) {
+            toMonitor(monitor -> monitor.levelIs(m.level()));
+        } else if (message instanceof GroupMessage.LeaderKnown m) {
+            toMonitor(monitor -> monitor.leaderKnown(m.known(), host.nanos()));
+        } else if (message instanceof GroupMessage.OtherGroup m) {
+            toMonitor(monitor -> monitor.heardOtherGroup(m.node(), host.nanos()));
+        } else {
+            throw new IllegalArgumentException("The group actor cannot handle " + message + ".");
+        }
+        keepTicking();
+    }
+
+    private void fromNode(Wire wire, FoundingRpc rpc) {
+        String from = wire.from().node();
+        Wire deleted = rpc instanceof FoundingRpc.Deleted
+                ? null
+                : replyOfTombstone(tombstone, wire, core.self().node());
+        if (deleted != null) {
+            host.send(Endpoint.GROUP, from, deleted);
+            return;
+        }
+        boolean foreign = replica != null && wire.group() != null && !replica.owns(wire);
+        boolean asks = rpc instanceof FoundingRpc.AreYouEmpty;
+        if ((asks || !foreign) && (peers == null || peers.answers(wire))) {
+            perform(core.on(from, rpc));
+        }
+        if (!foreign) {
+            reporter.heard(wire.from(), rpc, replica != null);
+        }
+        if (running && !(foreign && asks)) {
+            introduce(wire.from(), rpc);
+        }
+        if (peers != null) {
+            peers.receive(wire, rpc);
+        }
+    }
+
+    /** The log may be waiting to add this node, and needs its incarnation or the reason why it cannot join. */
+    private void introduce(Peer from, FoundingRpc rpc) {
+        Optional<Peer> met = core.met(from, rpc);
+        if (met.isPresent()) {
+            host.toLog(new LogMessage.Met(met.get()));
+        } else if (rpc instanceof FoundingRpc.Knows known) {
+            host.toLog(new LogMessage.Strays(from.node(), known.group()));
+        }
+    }
+
+    private void toMonitor(Consumer<PeerMonitor> news) {
+        if (peers != null) {
+            peers.toMonitor(news);
+        }
+    }
+
+    private void tick() {
+        ticking = false;
+        if (replica == null) {
+            reporter.reportObstacle(false);
+            core.contacts(host.nodes());
+            perform(core.tick());
+        } else if (peers != null && peers.needsTicks()) {
+            peers.tick();
+        }
+    }
+
+    /** An idle group has no timer here. */
+    private void keepTicking() {
+        if (!ticking && (replica == null || (peers != null && peers.needsTicks()))) {
+            ticking = true;
+            host.startTimer(Deadline.after(host.nanos(), settings.electionTimeoutNanos() / 2));
+        }
+    }
+
+    private void written() {
+        Runnable next = afterWrite;
+        afterWrite = null;
+        if (next != null) {
+            next.run();
+        } else {
+            perform(core.written());
+        }
+    }
+
+    /**
+     * Starts the replica, after writing the records that reconcile its journal with its snapshot.
+     *
+     * @param pendingHalt why the previous run of this process stopped, if its journal does not record that yet
+     */
+    public void startFrom(StartingPoint point, @Nullable Halt pendingHalt) {
+        if (point.records().isEmpty()) {
+            run(point, pendingHalt);
+            keepTicking();
+        } else {
+            afterWrite = () -> run(point, pendingHalt);
+            write(point.records());
+        }
+    }
+
+    private void run(StartingPoint point, @Nullable Halt pendingHalt) {
+        Recovered whole = point.recovered();
+        journal = whole.withoutEntries();
+        PeerDriver started = new PeerDriver(Objects.requireNonNull(replica), settings, host);
+        peers = started;
+        Halt halt = whole.metadata().halt() != null ? whole.metadata().halt() : pendingHalt;
+        if (halt == null || !halts(started, started.prepareHalt(point, halt))) {
+            host.startActors();
+            running = true;
+            started.monitor(whole);
+        }
+    }
+
+    /** Returns false if an operator has lifted a halt that has left no trace in the journal. */
+    private boolean halts(PeerDriver driver, HaltedReplica halted) {
+        boolean lifted = halted.mayResume() && settings.keptHistories().contains(halted.token());
+        List<StoreRecord> records = lifted ? halted.resume(host.nanos(), host.millis()) : halted.records();
+        if (!records.isEmpty()) {
+            write(records);
+        }
+        if (!lifted) {
+            driver.stayHalted(halted);
+            host.halted();
+            return true;
+        }
+        host.logOnce(
+                "This replica runs again on its own history (murmuration.keep-history = " + halted.token() + ").",
+                true);
+        host.haltLifted();
+        if (!records.isEmpty()) {
+            afterWrite = () -> host.toGroup(new GroupMessage.Restart("An operator has chosen this replica's history."));
+        }
+        return !records.isEmpty();
+    }
+
+    /** Tells the other members that the group is deleted. They may not know of the commit, and this log now stops. */
+    public void announceDeletion(long index) {
+        UUID id = journal.group();
+        if (id != null) {
+            members.everyone()
+                    .map(Peer::node)
+                    .filter(node -> !node.equals(core.self().node()))
+                    .forEach(node -> send(node, new FoundingRpc.Deleted(id, index)));
+        }
+    }
+
+    private void perform(List<Founding.Effect> effects) {
+        for (Founding.Effect effect : effects) {
+            host.beforeEffect(effect);
+            effect.to(this);
+        }
+    }
+
+    private void write(List<StoreRecord> records) {
+        host.toStore(new StoreMessage.Write(StoreMessage.Owner.GROUP, ++writes, records));
+    }
+
+    @Override
+    public void persist(StoreRecord record) {
+        write(List.of(record));
+    }
+
+    @Override
+    public void send(String node, FoundingRpc rpc) {
+        host.send(Endpoint.GROUP, node, new Wire(journal.group(), core.self(), rpc));
+    }
+
+    @Override
+    public void join(UUID id, Peer self, Members initial) {
+        boolean firstTime = journal.group() == null;
+        if (firstTime) {
+            journal =
+                    new Recovered(self.incarnation(), id, journal.ballot(), journal.base(), initial, journal.entries());
+            host.log().info("[{}/{}] group founded id={} members={}", settings.group(), self, id, initial.voters());
+        }
+        replica = new ReplicaId(settings.group(), id, self);
+        host.joined(replica, firstTime);
+    }
+}

@@ -1,0 +1,154 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StatusPart;
+import io.murmuration.actor.StoreMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.core.log.Effect;
+import io.murmuration.core.log.Moment;
+import io.murmuration.core.log.Port;
+import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.Notice;
+import java.util.List;
+
+/** Passes messages to a {@link ReplicatedLog} and performs its effects in order. Not thread-safe. */
+public final class LogDriver {
+    private final ReplicaId replica;
+    private final ReplicatedLog core;
+    private final ReplicaHost host;
+    private final Port port;
+    private final WakeTimer timer;
+    private final MemoryBudget budget;
+    private final MemoryBudget.Part memory;
+    private List<Notice> otherGroups = List.of();
+
+    /** Takes a part of the node's memory budget until {@link #stop}. */
+    public LogDriver(ReplicaId replica, ReplicatedLog core, MemoryBudget budget, ReplicaHost host) {
+        this.replica = replica;
+        this.core = core;
+        this.host = host;
+        this.port = new LogRouter(replica, core, host);
+        this.timer = new WakeTimer(host);
+        this.budget = budget;
+        this.memory = budget.join();
+    }
+
+    /** Handles one message. An exception means that the whole replica must stop. */
+    public void receive(LogMessage message) {
+        perform(decide(message, host.nanos()));
+        long share = memory.adjust(core.bytes());
+        if (share != MemoryBudget.UNCHANGED) {
+            perform(core.share(share, budget.isFull(), host.nanos()));
+        }
+        timer.ensure(core.wakeAt());
+    }
+
+    public StatusPart status() {
+        return new StatusPart.OfLog(core.view(host.nanos()), otherGroups);
+    }
+
+    public void stop() {
+        memory.leave();
+    }
+
+    /** The most frequent messages come first. */
+    private List<Effect> decide(LogMessage message, long now) {
+        if (message instanceof Wire wire) {
+            return fromNode(wire, now);
+        } else if (message instanceof StoreMessage.Written m) {
+            return m.owner() == StoreMessage.Owner.LOG ? core.written(m.sequence(), now) : List.of();
+        } else if (message instanceof LogMessage.Flush) {
+            return core.flush(now);
+        } else if (message instanceof LogMessage.Applied m) {
+            return core.applied(m.index());
+        } else if (message instanceof LogMessage.Pulse) {
+            return core.pulse();
+        } else if (message instanceof LogMessage.Wake) {
+            timer.fired();
+            return core.wake(now);
+        } else if (message instanceof LogMessage.Fence m) {
+            return core.fence(m.term(), m.attempt(), now);
+        } else if (message instanceof LogMessage.Lead m) {
+            return core.lead(m.term(), moment(now));
+        } else if (message instanceof LogMessage.Follow m) {
+            return core.follow(m.term(), m.leader());
+        } else if (message instanceof LogMessage.Resign m) {
+            return core.resign(m.term());
+        } else if (message instanceof LogMessage.Doze m) {
+            return core.doze(m.dozes(), now);
+        } else if (message instanceof LogMessage.HandOver m) {
+            return core.handOver(m.term(), m.step(), now);
+        } else if (message instanceof LogMessage.MachineReady m) {
+            return core.machineReady(m.index());
+        } else if (message instanceof SnapshotsMessage.Compact m) {
+            return core.compact(m.snapshot(), now);
+        } else if (message instanceof SnapshotsMessage.Lost m) {
+            return core.lost(m.id());
+        } else if (message instanceof SnapshotsMessage.Install m) {
+            return core.install(m.last(), m.members(), m.image(), now);
+        } else if (message instanceof SnapshotsMessage.Pulled m) {
+            return core.pulled(m.follower(), m.index(), now);
+        }
+        return fromGroup(message, now);
+    }
+
+    private List<Effect> fromNode(Wire wire, long now) {
+        if (!replica.owns(wire)) {
+            // A client of another group finds its group again by itself.
+            if (wire.body() instanceof LogRpc) {
+                host.toGroup(new GroupMessage.OtherGroup(wire.from().node()));
+            }
+            return List.of();
+        }
+        host.accepted(wire);
+        if (wire.body() instanceof LogRpc rpc) {
+            return core.receive(wire.from(), rpc, now);
+        } else if (wire.body() instanceof ClientRpc.Propose rpc) {
+            return core.propose(wire.from(), rpc, moment(now));
+        } else if (wire.body() instanceof ClientRpc.ReadIndex rpc) {
+            return core.readIndex(wire.from(), rpc, now);
+        } else if (wire.body() instanceof ClientRpc.Open rpc) {
+            return core.open(wire.from(), rpc, moment(now));
+        } else if (wire.body() instanceof ClientRpc.Control rpc) {
+            return core.control(wire.from(), rpc, moment(now));
+        }
+        return List.of();
+    }
+
+    private List<Effect> fromGroup(LogMessage message, long now) {
+        if (message instanceof LogMessage.Met m) {
+            return core.members().met(m.peer(), moment(now));
+        } else if (message instanceof LogMessage.Describe m) {
+            return core.members().describe(m.peer(), replica.id(), now);
+        } else if (message instanceof LogMessage.Described m) {
+            return core.members().described(m.from(), m.message());
+        } else if (message instanceof LogMessage.DeletedAt m) {
+            return core.members().deletedAt(m.index());
+        } else if (message instanceof LogMessage.Strays m) {
+            core.members().strays(m.node(), m.group());
+        } else if (message instanceof LogMessage.OtherGroups m) {
+            otherGroups = m.notices();
+        } else if (message instanceof LogMessage.NoteCommit) {
+            perform(core.noteCommit(now));
+            host.toGroup(new GroupMessage.CommitNoted());
+        } else {
+            throw new IllegalArgumentException("The log cannot handle " + message + ".");
+        }
+        return List.of();
+    }
+
+    private void perform(List<Effect> effects) {
+        for (Effect effect : effects) {
+            host.beforeEffect(effect);
+            effect.to(port);
+        }
+    }
+
+    private Moment moment(long now) {
+        return new Moment(now, host.millis());
+    }
+}

@@ -1,0 +1,186 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StoreMessage;
+import io.murmuration.actor.StoreMessage.Owner;
+import io.murmuration.actor.WatchMessage;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.log.Effect;
+import io.murmuration.core.log.Port;
+import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Members;
+
+/** Turns the effects of a {@link ReplicatedLog} into messages. Not thread-safe. */
+final class LogRouter implements Port {
+    private final ReplicaId replica;
+    private final ReplicatedLog core;
+    private final ReplicaHost host;
+    private Members announced = Members.NONE;
+    private int announcedLevel = FeatureLevel.BASE;
+
+    LogRouter(ReplicaId replica, ReplicatedLog core, ReplicaHost host) {
+        this.replica = replica;
+        this.core = core;
+        this.host = host;
+    }
+
+    @Override
+    public void send(Effect.Send effect) {
+        host.send(Endpoint.LOG, effect.node(), replica.wire(effect.message()));
+    }
+
+    @Override
+    public void answer(Effect.Answer effect) {
+        replica.reply(host, effect.node(), effect.message());
+    }
+
+    @Override
+    public void write(Effect.Write effect) {
+        host.toStore(new StoreMessage.Write(Owner.LOG, effect.sequence(), effect.records()));
+    }
+
+    @Override
+    public void fenced(Effect.Fenced effect) {
+        announce(effect.members());
+        host.toElection(new ElectionMessage.Fenced(
+                effect.term(), effect.attempt(), effect.last(), effect.members(), effect.mayStand()));
+    }
+
+    /** Also called for the first fence, because the configuration at start is not reported as a change. */
+    private void announce(Members members) {
+        if (members.featureLevel() != announcedLevel) {
+            announcedLevel = members.featureLevel();
+            host.toGroup(new GroupMessage.LevelIs(announcedLevel));
+        }
+        Members bare = members.bare();
+        if (!bare.equals(announced)) {
+            announced = bare;
+            host.toGroup(new GroupMessage.MembersAre(bare));
+            host.toGateway(new WatchMessage.MembersAre(bare));
+            host.toSnapshots(new SnapshotsMessage.MembersAre(bare));
+        }
+    }
+
+    @Override
+    public void termSeen(Effect.TermSeen effect) {
+        host.toElection(new ElectionMessage.TermSeen(effect.term()));
+    }
+
+    @Override
+    public void leaderHeard(Effect.LeaderHeard effect) {
+        host.toElection(new ElectionMessage.LeaderHeard(effect.term(), effect.leader()));
+    }
+
+    @Override
+    public void membersChanged(Effect.MembersChanged effect) {
+        host.log()
+                .info(
+                        "{} members changed index={} members={}",
+                        name(),
+                        effect.index(),
+                        effect.members()
+                                .bare()
+                                .withFeatureLevel(effect.members().featureLevel()));
+        announce(effect.members());
+        host.toElection(new ElectionMessage.MembersChanged(effect.members(), effect.index(), effect.mayStand()));
+    }
+
+    @Override
+    public void steppedDown(Effect.SteppedDown effect) {
+        host.log().info("{} leader was removed from the group (its removal is committed)", name());
+        host.toElection(new ElectionMessage.SteppedDown(effect.term()));
+    }
+
+    @Override
+    public void identify(Effect.Identify effect) {
+        host.toGroup(new GroupMessage.Identify(effect.node()));
+    }
+
+    @Override
+    public void invite(Effect.Invite effect) {
+        host.toGroup(new GroupMessage.Invite(effect.peer()));
+    }
+
+    @Override
+    public void confirmRead(Effect.ConfirmRead effect) {
+        host.toElection(new ElectionMessage.ConfirmRead(
+                effect.asker(), effect.life(), effect.id(), effect.index(), effect.term()));
+    }
+
+    @Override
+    public void logPulse(Effect.LogPulse effect) {
+        host.toElection(
+                new ElectionMessage.LogPulse(effect.last(), effect.commit(), effect.durable(), effect.written()));
+    }
+
+    @Override
+    public void handOver(Effect.HandOver effect) {
+        host.toElection(new ElectionMessage.HandOver(effect.term(), effect.step()));
+    }
+
+    @Override
+    public void committed(Effect.Committed effect) {
+        host.toMachine(new MachineMessage.Committed(effect.entries(), effect.answering()));
+    }
+
+    @Override
+    public void fetch(Effect.Fetch effect) {
+        host.toSnapshots(new SnapshotsMessage.Fetch(effect.snapshot()));
+    }
+
+    @Override
+    public void restore(Effect.Restore effect) {
+        host.log().info("{} state replaced (by a snapshot of another node) index={}", name(), effect.index());
+        host.toMachine(new MachineMessage.Restore((Image<?>) effect.image()));
+        host.toSnapshots(new SnapshotsMessage.Installed(effect.index()));
+    }
+
+    @Override
+    public void covered(Effect.Covered effect) {
+        host.toSnapshots(new SnapshotsMessage.Covered(effect.index()));
+    }
+
+    @Override
+    public void unneeded(Effect.Unneeded effect) {
+        host.toSnapshots(new SnapshotsMessage.Unneeded(effect.index()));
+    }
+
+    @Override
+    public void takeSnapshot() {
+        host.toSnapshots(new SnapshotsMessage.Requested());
+    }
+
+    @Override
+    public void flushSoon() {
+        host.toLog(new LogMessage.Flush());
+    }
+
+    @Override
+    public void warn(Effect.Warn effect) {
+        host.log().warn("{} {}", name(), effect.what());
+    }
+
+    @Override
+    public void suspendLease(Effect.SuspendLease effect) {
+        host.toElection(new ElectionMessage.SuspendLease(effect.term(), effect.suspended()));
+    }
+
+    @Override
+    public void describe(Effect.Describe effect) {
+        host.send(Endpoint.GROUP, effect.node(), replica.wire(effect.message()));
+    }
+
+    @Override
+    public void deleted(Effect.Deleted effect) {
+        host.toGroup(new GroupMessage.Deleted(effect.index()));
+    }
+
+    private String name() {
+        return "[" + replica.label() + " " + core.fence() + " " + (core.leading() ? "leader" : "follower") + "]";
+    }
+}

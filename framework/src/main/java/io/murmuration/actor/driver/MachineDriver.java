@@ -1,0 +1,188 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StatusPart;
+import io.murmuration.actor.Wire;
+import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.Port;
+import io.murmuration.core.apply.Reader;
+import io.murmuration.core.apply.Told;
+import io.murmuration.core.apply.Watcher;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.MachineRpc.OutcomeHash;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
+import java.util.List;
+
+/** Passes messages to a {@link Machine} and performs its effects in order. Not thread-safe. */
+public final class MachineDriver implements Port {
+    private final ReplicaId replica;
+    private final Machine<?> core;
+    private final ReplicaHost host;
+    private final MemoryBudget.Part memory;
+
+    /** Takes a part of the node's memory budget until {@link #stop}. */
+    public MachineDriver(ReplicaId replica, Machine<?> core, MemoryBudget budget, ReplicaHost host) {
+        this.replica = replica;
+        this.core = core;
+        this.host = host;
+        this.memory = budget.join();
+    }
+
+    /** Called once, before any message. */
+    public void start() {
+        perform(core.start());
+    }
+
+    /** Handles one message. It throws if an entry cannot be folded or the state has diverged, never for a reader. */
+    public void receive(MachineMessage message) {
+        perform(decide(message));
+    }
+
+    public StatusPart status() {
+        return new StatusPart.OfMachine(
+                core.applied().index(), core.sessions().count(), core.hasState(), core.isPaused());
+    }
+
+    public void stop() {
+        memory.leave();
+    }
+
+    private List<Effect> decide(MachineMessage message) {
+        if (message instanceof MachineMessage.Committed m) {
+            return core.committed(m.entries(), m.answering());
+        } else if (message instanceof MachineMessage.Slice) {
+            return core.slice();
+        } else if (message instanceof MachineMessage.Read m) {
+            return core.read(m.index(), m.reader()::read);
+        } else if (message instanceof MachineMessage.Watch m) {
+            return core.watches().ask(m.question());
+        } else if (message instanceof MachineMessage.Pulse) {
+            return core.pulse();
+        } else if (message instanceof Wire wire) {
+            return fromNode(wire);
+        } else if (message instanceof SnapshotsMessage.TakeNow) {
+            return core.snapshotNow();
+        } else if (message instanceof SnapshotsMessage.TakeEnded m) {
+            return core.snapshotEnded(m.index(), m.ok());
+        } else if (message instanceof SnapshotsMessage.NeedsPause m) {
+            return core.snapshotNeedsPause(m.index());
+        } else if (message instanceof SnapshotsMessage.Resume m) {
+            return core.snapshotEncoded(m.index());
+        } else if (message instanceof MachineMessage.Restore m) {
+            return core.restore(m.image());
+        } else if (message instanceof MachineMessage.Unwatch m) {
+            core.watches().leave(m.watcher());
+        } else if (message instanceof SnapshotsMessage.Lost) {
+            core.snapshotLost();
+        } else {
+            throw new IllegalArgumentException("The state machine cannot handle " + message + ".");
+        }
+        return List.of();
+    }
+
+    private List<Effect> fromNode(Wire wire) {
+        if (!replica.owns(wire) || !(wire.body() instanceof OutcomeHash hash)) {
+            return List.of();
+        }
+        host.accepted(wire);
+        return core.reported(wire.from(), hash);
+    }
+
+    private void perform(List<Effect> effects) {
+        for (Effect effect : effects) {
+            host.beforeEffect(effect);
+            effect.to(this);
+        }
+        long share = memory.adjust(core.watches().bytes());
+        if (share != MemoryBudget.UNCHANGED) {
+            core.watches().keep(share);
+        }
+    }
+
+    @Override
+    public void ready(long index) {
+        host.toLog(new LogMessage.MachineReady(index));
+    }
+
+    @Override
+    public void applied(long index) {
+        host.toLog(new LogMessage.Applied(index));
+    }
+
+    @Override
+    public void answer(String node, ClientRpc message) {
+        replica.reply(host, node, message);
+    }
+
+    /** The reader reports a failure of the application's function to its caller, so the replica can ignore it. */
+    @Override
+    public void serve(Reader reader, Object state, long applied) {
+        try {
+            reader.read(state, applied);
+        } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
+            host.log().debug("[{} machine] a read failed index={}", replica.label(), applied, thrown);
+        }
+    }
+
+    @Override
+    public void watched(Watcher watcher, long number, Told told) {
+        watcher.told(number, told);
+    }
+
+    @Override
+    public void continueLater() {
+        host.toMachine(new MachineMessage.Slice());
+    }
+
+    @Override
+    public void pulse(long applied) {
+        host.toElection(new ElectionMessage.MachinePulse(applied));
+    }
+
+    @Override
+    public void replyLost(long index, String command, Throwable cause) {
+        host.log()
+                .warn(
+                        "[{} machine] a reply is lost (it cannot be encoded unchanged) command={} index={}",
+                        replica.label(),
+                        command,
+                        index,
+                        cause);
+    }
+
+    @Override
+    public void take(Image<?> image) {
+        host.toSnapshots(new SnapshotsMessage.Take(image, image.last()));
+    }
+
+    @Override
+    public void takePaused(Image<?> image) {
+        host.toSnapshots(new SnapshotsMessage.Take(new SnapshotsMessage.Paused(image), image.last()));
+    }
+
+    @Override
+    public void report(OutcomeHash hash, Members members) {
+        Wire wire = replica.wire(hash);
+        members.everyone()
+                .map(Peer::node)
+                .filter(node -> !node.equals(replica.self().node()))
+                .distinct()
+                .forEach(node -> host.send(Endpoint.MACHINE, node, wire));
+    }
+
+    @Override
+    public void warn(String sentence) {
+        host.log().warn("[{} machine] {}", replica.label(), sentence);
+    }
+
+    @Override
+    public void stop(RuntimeException cause) {
+        throw cause;
+    }
+}

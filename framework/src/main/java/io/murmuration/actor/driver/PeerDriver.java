@@ -1,0 +1,137 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.core.founding.HaltedReplica;
+import io.murmuration.core.founding.PeerMonitor;
+import io.murmuration.core.founding.PeerPort;
+import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.NodeRpc;
+import io.murmuration.core.model.Notice;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.StartingPoint;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Drives the {@link PeerMonitor} of a running replica, or else its {@link HaltedReplica}. Not thread-safe. */
+final class PeerDriver implements PeerPort {
+    private final ReplicaId replica;
+    private final GroupDriver.Settings settings;
+    private final GroupDriver.Host host;
+    private @Nullable PeerMonitor monitor;
+    private @Nullable HaltedReplica halted;
+    private String reported = "";
+
+    PeerDriver(ReplicaId replica, GroupDriver.Settings settings, GroupDriver.Host host) {
+        this.replica = replica;
+        this.settings = settings;
+        this.host = host;
+    }
+
+    /** The replica runs. */
+    void monitor(Recovered journal) {
+        monitor = new PeerMonitor(
+                replica.self(), journal, settings.electionTimeoutNanos(), settings.probes(), this, host.nanos());
+    }
+
+    HaltedReplica prepareHalt(StartingPoint point, Halt halt) {
+        return new HaltedReplica(replica.self(), point, halt, settings.electionTimeoutNanos(), this, host.nanos());
+    }
+
+    /** The replica does not run, and every request fails with the reason. */
+    void stayHalted(HaltedReplica core) {
+        halted = core;
+        host.toGateway(new GatewayMessage.Close(core.sentence(), false));
+        tick();
+        report(core);
+    }
+
+    @Nullable
+    HaltedReplica halted() {
+        return halted;
+    }
+
+    /** Whether the sender may be told about this group. */
+    boolean answers(Wire wire) {
+        return halted == null || halted.answers(wire.group());
+    }
+
+    void receive(Wire wire, FoundingRpc rpc) {
+        if (halted != null) {
+            halted.on(wire.from(), wire.group(), rpc);
+            report(halted);
+        } else if (monitor != null) {
+            monitor.on(wire.from(), wire.group(), rpc, host.nanos());
+        }
+    }
+
+    void toMonitor(Consumer<PeerMonitor> news) {
+        if (monitor != null) {
+            news.accept(monitor);
+        }
+    }
+
+    boolean needsTicks() {
+        return halted != null || (monitor != null && monitor.needsTicks());
+    }
+
+    void tick() {
+        if (halted != null) {
+            halted.tick(host.nodes(), host.nanos());
+        } else if (monitor != null) {
+            monitor.tick(host.nodes(), host.nanos());
+        }
+    }
+
+    private void report(HaltedReplica core) {
+        String sentence = core.sentence();
+        if (!sentence.equals(reported)) {
+            reported = sentence;
+            host.logOnce(sentence, true);
+            String role = core.halt() instanceof Halt.Fork ? "forked" : "duplicate";
+            host.toGateway(new GatewayMessage.ReplicaDown(role, sentence));
+        }
+    }
+
+    @Override
+    public void send(String node, FoundingRpc rpc) {
+        host.beforeEffect(rpc);
+        host.send(Endpoint.GROUP, node, replica.wire(rpc));
+    }
+
+    @Override
+    public void askIfDeleted(String node) {
+        host.send(Endpoint.TOMBSTONES, node, replica.wire(new NodeRpc.IsDeleted(replica.group())));
+    }
+
+    @Override
+    public void describe(Peer peer) {
+        host.toLog(new LogMessage.Describe(peer));
+    }
+
+    @Override
+    public void described(Peer from, FoundingRpc.Leads message) {
+        host.toLog(new LogMessage.Described(from, message));
+    }
+
+    @Override
+    public void otherGroups(List<Notice> current) {
+        current.forEach(notice -> host.logOnce(notice.sentence(), true));
+        host.toLog(new LogMessage.OtherGroups(current));
+    }
+
+    @Override
+    public void halt(Halt halt) {
+        host.toGroup(new GroupMessage.MustHalt(halt));
+    }
+
+    @Override
+    public void deleted(long index) {
+        host.toLog(new LogMessage.DeletedAt(index));
+    }
+}

@@ -1,0 +1,29 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StoreMessage;
+
+/** Connects a driver to the other actors of its replica. Messages from one actor to another stay in order. */
+public interface ReplicaHost extends DriverHost {
+    /** The wall clock. */
+    long millis();
+
+    void toElection(ElectionMessage message);
+
+    void toLog(LogMessage message);
+
+    void toMachine(MachineMessage message);
+
+    void toSnapshots(SnapshotsMessage message);
+
+    void toStore(StoreMessage.Write write);
+
+    void toGateway(GatewayMessage message);
+
+    void toGroup(GroupMessage message);
+}

@@ -1,0 +1,40 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.Wire;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Rpc;
+import java.util.UUID;
+
+/**
+ * Identifies a replica in its messages.
+ *
+ * @param group the group's name
+ * @param id the group's id, which differs between groups of the same name
+ * @param self this node and its incarnation
+ */
+public record ReplicaId(String group, UUID id, Peer self) {
+    /** Wraps a message of this replica. */
+    public Wire wire(Rpc body) {
+        return new Wire(id, self, body);
+    }
+
+    /** Whether a message belongs to this group, and not to another one of the same name. */
+    boolean owns(Wire wire) {
+        return id.equals(wire.group());
+    }
+
+    /** Sends a reply to the gateway of a node, which may be this one. */
+    void reply(ReplicaHost host, String node, ClientRpc message) {
+        if (node.equals(self.node())) {
+            host.toGateway(wire(message));
+        } else {
+            host.send(Endpoint.GATEWAY, node, wire(message));
+        }
+    }
+
+    /** The start of the prefix of a log line. */
+    String label() {
+        return group + "/" + self.node();
+    }
+}

@@ -1,0 +1,227 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StatusPart;
+import io.murmuration.actor.Wire;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.SnapshotRpc;
+import io.murmuration.core.model.SnapshotRpc.Held;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.snapshot.Effect;
+import io.murmuration.core.snapshot.Port;
+import io.murmuration.core.snapshot.Snapshots;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Passes messages and the results of slow work to {@link Snapshots}, and performs its effects. Not thread-safe. */
+public final class SnapshotsDriver implements Port {
+    /** The slow work. Each result comes back through a method of the driver, on its thread. */
+    public interface Storage {
+        /** Ends with {@link #encoded}, {@link #needsPause} or {@link #encodingFailed}. */
+        void encode(Effect.Encode effect);
+
+        /** Ends with {@link #decoded} or {@link #undecodable}. */
+        void decode(Effect.Decode effect);
+
+        /** Ends with {@link #saved} or {@link #saveFailed}. */
+        void save(Effect.Save effect);
+
+        /** Ends with {@link #loaded}. */
+        void load(Effect.Load effect);
+
+        void deleteBelow(Effect.DeleteBelow effect);
+    }
+
+    private final ReplicaId replica;
+    private final Snapshots core;
+    private final ReplicaHost host;
+    private final Storage storage;
+    private final WakeTimer timer;
+
+    public SnapshotsDriver(ReplicaId replica, Snapshots core, ReplicaHost host, Storage storage) {
+        this.replica = replica;
+        this.core = core;
+        this.host = host;
+        this.storage = storage;
+        this.timer = new WakeTimer(host);
+    }
+
+    /** Handles one message. An exception means that the whole replica must stop. */
+    public void receive(SnapshotsMessage message) {
+        perform(decide(message, host.nanos()));
+    }
+
+    public StatusPart status() {
+        return new StatusPart.OfSnapshots(core.view(host.nanos()));
+    }
+
+    /** The newest durable snapshot, or null. */
+    public @Nullable Held newest() {
+        return core.newest();
+    }
+
+    private List<Effect> decide(SnapshotsMessage message, long now) {
+        if (message instanceof Wire wire) {
+            return fromNode(wire, now);
+        } else if (message instanceof SnapshotsMessage.Take m) {
+            return core.taken(m.image(), m.last());
+        } else if (message instanceof SnapshotsMessage.Fetch m) {
+            return core.fetch(m.offer(), now);
+        } else if (message instanceof SnapshotsMessage.Covered m) {
+            return core.covered(m.index());
+        } else if (message instanceof SnapshotsMessage.Installed m) {
+            return core.installed(m.index());
+        } else if (message instanceof SnapshotsMessage.Unneeded m) {
+            return core.unneeded(m.index());
+        } else if (message instanceof SnapshotsMessage.Seed m) {
+            return core.seed(m.index(), m.others(), now);
+        } else if (message instanceof SnapshotsMessage.MembersAre m) {
+            return core.membersAre(m.members(), now);
+        } else if (message instanceof SnapshotsMessage.Requested) {
+            return core.requested();
+        } else if (message instanceof SnapshotsMessage.Wake) {
+            timer.fired();
+            return core.wake(now);
+        }
+        throw new IllegalArgumentException("The snapshot actor cannot handle " + message + ".");
+    }
+
+    private List<Effect> fromNode(Wire wire, long now) {
+        if (!replica.owns(wire) || !(wire.body() instanceof SnapshotRpc rpc)) {
+            return List.of();
+        }
+        host.accepted(wire);
+        return core.receive(wire.from(), rpc, now);
+    }
+
+    /** The state is mutable, so the state machine must take the snapshot again with folding paused. */
+    public void needsPause(Effect.Encode request) {
+        host.toMachine(new SnapshotsMessage.NeedsPause(request.last().index()));
+    }
+
+    public void encoded(Effect.Encode request, Blocks bytes, long checksum) {
+        if (request.image() instanceof SnapshotsMessage.Paused) {
+            host.toMachine(new SnapshotsMessage.Resume(request.last().index()));
+        }
+        perform(core.encoded(request.last(), bytes, checksum));
+    }
+
+    public void encodingFailed(Effect.Encode request, String why) {
+        perform(core.encodingFailed(request.last(), why));
+    }
+
+    public void decoded(EntryId last, Members members, Object image) {
+        perform(core.decoded(last, members, image, host.nanos()));
+    }
+
+    public void undecodable(String why) {
+        perform(core.undecodable(why, host.nanos()));
+    }
+
+    public void saved(long index) {
+        perform(core.saved(index));
+    }
+
+    public void saveFailed(long index, String why) {
+        perform(core.saveFailed(index, why, host.nanos()));
+    }
+
+    /** The bytes are null if the snapshot cannot be read. */
+    public void loaded(SnapshotId id, @Nullable Blocks bytes) {
+        perform(core.loaded(id, bytes, host.nanos()));
+    }
+
+    private void perform(List<Effect> effects) {
+        for (Effect effect : effects) {
+            host.beforeEffect(effect);
+            effect.to(this);
+        }
+        timer.ensure(core.wakeAt());
+    }
+
+    @Override
+    public void encode(Effect.Encode effect) {
+        storage.encode(effect);
+    }
+
+    @Override
+    public void decode(Effect.Decode effect) {
+        storage.decode(effect);
+    }
+
+    @Override
+    public void save(Effect.Save effect) {
+        host.log()
+                .info(
+                        "{} saves a snapshot last={} bytes={}",
+                        name(),
+                        effect.last(),
+                        effect.bytes().size());
+        storage.save(effect);
+    }
+
+    @Override
+    public void load(Effect.Load effect) {
+        storage.load(effect);
+    }
+
+    @Override
+    public void deleteBelow(Effect.DeleteBelow effect) {
+        storage.deleteBelow(effect);
+    }
+
+    @Override
+    public void send(Effect.Send effect) {
+        if (effect.message() instanceof SnapshotRpc.SnapshotPull pull && pull.offset() == 0) {
+            host.log()
+                    .info(
+                            "{} pulls a snapshot from={} index={}",
+                            name(),
+                            pull.id().holder(),
+                            pull.id().index());
+        }
+        host.send(Endpoint.SNAPSHOTS, effect.node(), replica.wire(effect.message()));
+    }
+
+    @Override
+    public void takeNow(Effect.TakeNow effect) {
+        host.toMachine(new SnapshotsMessage.TakeNow());
+    }
+
+    @Override
+    public void takeEnded(Effect.TakeEnded effect) {
+        host.toMachine(new SnapshotsMessage.TakeEnded(effect.index(), effect.ok()));
+    }
+
+    @Override
+    public void compact(Effect.Compact effect) {
+        host.toLog(new SnapshotsMessage.Compact(effect.snapshot()));
+    }
+
+    @Override
+    public void lost(Effect.Lost effect) {
+        host.toLog(new SnapshotsMessage.Lost(effect.id()));
+        host.toMachine(new SnapshotsMessage.Lost(effect.id()));
+    }
+
+    @Override
+    public void install(Effect.Install effect) {
+        host.toLog(new SnapshotsMessage.Install(effect.last(), effect.members(), effect.image()));
+    }
+
+    @Override
+    public void pulled(Effect.Pulled effect) {
+        host.toLog(new SnapshotsMessage.Pulled(effect.follower(), effect.index()));
+    }
+
+    @Override
+    public void warn(Effect.Warn effect) {
+        host.log().warn("{} {}", name(), effect.what());
+    }
+
+    private String name() {
+        return "[" + replica.label() + " snapshots]";
+    }
+}

@@ -1,0 +1,257 @@
+package io.murmuration.actor.group;
+
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineActivity;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StoreMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.actor.dispatch.ActorNames;
+import io.murmuration.actor.dispatch.FatalErrorGuard;
+import io.murmuration.actor.driver.Endpoint;
+import io.murmuration.actor.driver.GroupDriver;
+import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.replica.ElectionActor;
+import io.murmuration.actor.replica.LogActor;
+import io.murmuration.actor.replica.MachineActor;
+import io.murmuration.actor.replica.NodeMemoryBudget;
+import io.murmuration.actor.replica.ReplicaContext;
+import io.murmuration.actor.replica.SnapshotCoder;
+import io.murmuration.actor.replica.SnapshotsActor;
+import io.murmuration.actor.replica.StoreActor;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.SnapshotRpc.Held;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The actors of one run of a replica. It starts each when the {@link GroupDriver} gets that far: first the store, then
+ * snapshots, then state machine, log and election. Used on the group actor's thread.
+ */
+final class ReplicaActors implements GroupDriver.Host {
+    /** What the group actor remembers across restarts. */
+    interface Supervisor {
+        /** Whether the replica must discard its state and take another member's. */
+        boolean reseeds();
+
+        /** The replica has bootstrapped or joined a group for the first time. */
+        void joined();
+
+        void haltLifted();
+    }
+
+    private final GroupContext context;
+    private final Supervisor supervisor;
+    private final ActorRef<StoreMessage> store;
+    private final List<ActorRef<?>> living = new ArrayList<>();
+    private @Nullable ReplicaContext replica;
+    private @Nullable ActorRef<SnapshotsMessage> snapshots;
+    private @Nullable ReplicaRefs refs;
+
+    /** Held only until the actors start, because it holds the recovered entries and state. */
+    private @Nullable RecoveredState recovered;
+
+    /** Starts the store, which reads the journal. */
+    ReplicaActors(GroupContext context, Supervisor supervisor) {
+        this.context = context;
+        this.supervisor = supervisor;
+        this.store = watch(StoreActor.spawn(context.actor(), context.group().name(), context.settings()));
+    }
+
+    /** The running actors, or null until election, log and state machine have started. */
+    @Nullable
+    ReplicaRefs refs() {
+        return refs;
+    }
+
+    /** The actors that have not terminated. */
+    List<ActorRef<?>> living() {
+        return living;
+    }
+
+    void terminated(ActorRef<?> child) {
+        living.remove(child);
+    }
+
+    /** Stops all actors. The store first completes its writes in flight. */
+    void stop() {
+        context.timers().cancel(new GroupMessage.Tick());
+        context.inbound().close();
+        living.stream()
+                .filter(child -> !child.equals(store))
+                .forEach(child -> context.actor().stop(child));
+        store.tell(new StoreMessage.Finish());
+    }
+
+    @Override
+    public void joined(ReplicaId id, boolean firstTime) {
+        if (firstTime) {
+            supervisor.joined();
+        }
+        ActorContext<GroupMessage> actor = context.actor();
+        replica = new ReplicaContext(
+                id.group(),
+                id.id(),
+                id.self(),
+                context.settings(),
+                Recovered.NOTHING,
+                NodeMemoryBudget.of(actor.getSystem()),
+                context.routes());
+        SnapshotCoder coder = SnapshotCoder.of(replica, context.codec());
+        snapshots = watch(SnapshotsActor.spawn(actor, "snapshots-behind", replica, coder));
+        snapshots.tell(
+                supervisor.reseeds()
+                        ? new SnapshotsMessage.Distrust(actor.getSelf())
+                        : new SnapshotsMessage.LoadNewest(actor.getSelf()));
+    }
+
+    /** The journal and the newest snapshot are known, so the driver can start the replica or halt it. */
+    void startFrom(RecoveredState state, GroupDriver driver, @Nullable Halt pendingHalt) {
+        recovered = state;
+        driver.startFrom(state.point(), pendingHalt);
+    }
+
+    @Override
+    public void halted() {
+        recovered = null;
+    }
+
+    @Override
+    public void startActors() {
+        RecoveredState state = Objects.requireNonNull(recovered);
+        recovered = null;
+        Recovered journal = state.point().recovered();
+        // Only the log gets the entries, so that it can free them.
+        ReplicaContext lean = Objects.requireNonNull(replica).with(journal.withoutEntries());
+        Machine<?> core = state.machine(lean, context.group().machine(), context.codec());
+        MachineActivity activity = new MachineActivity(System::nanoTime);
+        ActorRef<MachineMessage> machine = spawn(
+                activity.of(MachineActor.create(lean, core), core),
+                "machine-behind",
+                DispatcherSelector.fromConfig(MachineActor.DISPATCHER));
+        DispatcherSelector same = DispatcherSelector.sameAsParent();
+        ActorRef<LogMessage> log =
+                spawn(LogActor.create(lean.with(journal), context.codec(), state.withoutState()), "log-behind", same);
+        ActorRef<ElectionMessage> election = spawn(ElectionActor.create(lean), ActorNames.ELECTION, same);
+        refs = new ReplicaRefs(
+                election,
+                log,
+                machine,
+                store,
+                Objects.requireNonNull(snapshots),
+                context.gateway(),
+                context.actor().getSelf());
+        introduce(refs, state, lean, activity);
+    }
+
+    /** An actor drops what comes before its references, so each gets them before another actor can send to it. */
+    private void introduce(ReplicaRefs all, RecoveredState state, ReplicaContext lean, MachineActivity activity) {
+        all.store().tell(all);
+        all.snapshots().tell(all);
+        all.log().tell(all);
+        Held held = state.held();
+        if (held != null) {
+            all.log().tell(new SnapshotsMessage.Compact(held));
+        }
+        all.machine().tell(all);
+        all.gateway().tell(new GatewayMessage.ReplicaUp(lean.id(), all, activity));
+        if (state.withoutState()) {
+            // This must precede the first fence, with which the log announces a configuration that may be newer.
+            all.snapshots().tell(SnapshotsMessage.Seed.of(state.point().recovered(), lean.self()));
+        }
+        all.election().tell(all);
+        context.inbound().leadTo(all);
+        context.routes().runs(all.election());
+    }
+
+    private <M> ActorRef<M> spawn(Behavior<M> behavior, String name, DispatcherSelector dispatcher) {
+        return watch(context.actor().spawn(FatalErrorGuard.of(behavior), name, dispatcher));
+    }
+
+    private <M> ActorRef<M> watch(ActorRef<M> child) {
+        context.actor().watch(child);
+        living.add(child);
+        return child;
+    }
+
+    @Override
+    public void haltLifted() {
+        supervisor.haltLifted();
+    }
+
+    @Override
+    public long nanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long millis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public void startTimer(long deadline) {
+        context.timers().startSingleTimer(new GroupMessage.Tick(), Duration.ofNanos(Math.max(0, deadline - nanos())));
+    }
+
+    @Override
+    public Collection<String> nodes() {
+        return context.routes().nodes();
+    }
+
+    @Override
+    public void send(Endpoint endpoint, String node, Wire wire) {
+        context.routes().send(endpoint, node, wire);
+    }
+
+    @Override
+    public void guide(String node, Members members) {
+        context.routes().guide(node, members);
+    }
+
+    @Override
+    public void toLog(LogMessage message) {
+        Objects.requireNonNull(refs, "The log has not started.").log().tell(message);
+    }
+
+    @Override
+    public void toStore(StoreMessage.Write write) {
+        store.tell(write);
+    }
+
+    @Override
+    public void toGateway(GatewayMessage message) {
+        context.gateway().tell(message);
+    }
+
+    @Override
+    public void toGroup(GroupMessage message) {
+        context.actor().getSelf().tell(message);
+    }
+
+    @Override
+    public Logger log() {
+        return context.actor().getLog();
+    }
+
+    @Override
+    public void logOnce(@Nullable String sentence, boolean warning) {
+        context.logger().tell(sentence, warning);
+    }
+}

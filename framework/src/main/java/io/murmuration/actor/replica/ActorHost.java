@@ -1,0 +1,111 @@
+package io.murmuration.actor.replica;
+
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StoreMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.Endpoint;
+import io.murmuration.actor.driver.ReplicaHost;
+import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.transport.OutboundRoutes;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+
+/** Connects the driver of one actor to the replica's other actors, the network and Pekko's timers. */
+final class ActorHost implements ReplicaHost {
+    private final ReplicaId replica;
+    private final OutboundRoutes routes;
+    private final ReplicaRefs refs;
+    private final Logger log;
+    private final LongSupplier clock;
+    private final Consumer<Duration> timer;
+
+    /** {@code timer} replaces the actor's wake-up timer with one of the given delay. */
+    ActorHost(ReplicaContext context, ReplicaRefs refs, Logger log, LongSupplier clock, Consumer<Duration> timer) {
+        this.replica = context.replica();
+        this.routes = context.routes();
+        this.refs = refs;
+        this.log = log;
+        this.clock = clock;
+        this.timer = timer;
+    }
+
+    @Override
+    public long nanos() {
+        return clock.getAsLong();
+    }
+
+    @Override
+    public long millis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public void startTimer(long deadline) {
+        timer.accept(Duration.ofNanos(Math.max(0, deadline - nanos())));
+    }
+
+    @Override
+    public void send(Endpoint endpoint, String node, Wire wire) {
+        routes.send(endpoint, node, wire);
+    }
+
+    @Override
+    public Logger log() {
+        return log;
+    }
+
+    @Override
+    public void accepted(Wire wire) {
+        if (log.isDebugEnabled()) {
+            log.debug(
+                    "[{}/{}] received from={} message={}",
+                    replica.group(),
+                    replica.self().node(),
+                    wire.from(),
+                    wire.body());
+        }
+    }
+
+    @Override
+    public void toElection(ElectionMessage message) {
+        refs.election().tell(message);
+    }
+
+    @Override
+    public void toLog(LogMessage message) {
+        refs.log().tell(message);
+    }
+
+    @Override
+    public void toMachine(MachineMessage message) {
+        refs.machine().tell(message);
+    }
+
+    @Override
+    public void toSnapshots(SnapshotsMessage message) {
+        refs.snapshots().tell(message);
+    }
+
+    @Override
+    public void toStore(StoreMessage.Write message) {
+        refs.store().tell(message);
+    }
+
+    @Override
+    public void toGateway(GatewayMessage message) {
+        refs.gateway().tell(message);
+    }
+
+    @Override
+    public void toGroup(GroupMessage message) {
+        refs.group().tell(message);
+    }
+}

@@ -1,0 +1,211 @@
+package io.murmuration.testkit.sim.node;
+
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.driver.ElectionDriver;
+import io.murmuration.actor.driver.LogDriver;
+import io.murmuration.actor.driver.MachineDriver;
+import io.murmuration.actor.driver.MemoryBudget;
+import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.election.Election;
+import io.murmuration.core.log.Capabilities;
+import io.murmuration.core.log.LogSettings;
+import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.SnapshotRpc.Held;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.StartingPoint;
+import io.murmuration.core.snapshot.SnapshotSettings;
+import io.murmuration.core.snapshot.Snapshots;
+import io.murmuration.machine.StateMachine;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The election, log, state machine and snapshots of a running replica, each with its production driver. */
+final class SimReplicaActors implements ElectionDriver.FailureDetector {
+    private final SimNode node;
+    private final Election election;
+    private final ReplicatedLog log;
+    private final Machine<?> machine;
+    private final ElectionDriver electionDriver;
+    private final LogDriver logDriver;
+    private final MachineDriver machineDriver;
+    private final SimSnapshots snapshots;
+
+    /** What the group actor sends at start. In production no other message can overtake it. */
+    private final Map<ActorKind, Object> firstMessages = new EnumMap<>(ActorKind.class);
+
+    private final Set<ActorKind> started = EnumSet.noneOf(ActorKind.class);
+
+    /** The end of the log when it was told to lead, until the observer knows that it does. */
+    private @Nullable EntryId leadsFrom;
+
+    /** {@code newest} is the snapshot that the replica starts from, if any. */
+    SimReplicaActors(
+            SimNode node, ReplicaId replica, StartingPoint point, @Nullable Snapshot newest, SimRandom random) {
+        this.node = node;
+        SimGroup group = node.group();
+        Environment environment = node.environment();
+        Recovered journal = point.recovered();
+        MemoryBudget memory = node.host().memory();
+        this.machine = machine(group.machine(), replica, point, newest);
+        this.machineDriver = new MachineDriver(replica, machine, memory, new SimActor(node, ActorKind.MACHINE));
+        this.log = new ReplicatedLog(replica.self(), logSettings(), journal);
+        this.logDriver = new LogDriver(replica, log, memory, new SimActor(node, ActorKind.LOG) {
+            @Override
+            public void beforeEffect(Object effect) {
+                reportLeadership();
+                super.beforeEffect(effect);
+            }
+        });
+        Held held = newest == null ? null : held(replica, newest);
+        SnapshotSettings settings = new SnapshotSettings(
+                environment.limits().chunkBytes(), group.electionTimeout(), NodeLimits.SNAPSHOT_BYTES_MAX);
+        this.snapshots = new SimSnapshots(node, replica, new Snapshots(replica.self(), settings, held));
+        this.election = new Election(
+                replica.self(), environment.election(node, group.electionTimeout()), journal.ballot(), random);
+        this.electionDriver = new ElectionDriver(
+                replica, election, group.electionTimeout(), new SimActor(node, ActorKind.ELECTION), this);
+        if (held != null) {
+            firstMessages.put(ActorKind.LOG, new SnapshotsMessage.Compact(held));
+        }
+        if (point.state() == StartingPoint.State.LOST) {
+            log.machineWithoutState();
+            firstMessages.put(ActorKind.SNAPSHOTS, SnapshotsMessage.Seed.of(journal, replica.self()));
+        }
+        firstMessages.put(ActorKind.MACHINE, new Message.Start());
+        firstMessages.put(ActorKind.ELECTION, new Message.Start());
+    }
+
+    private <S> Machine<S> machine(
+            StateMachine<S> application, ReplicaId replica, StartingPoint point, @Nullable Snapshot newest) {
+        SimCodec codec = node.group().codec();
+        StateMachine<S> observed = application.observed((command, meta, before, result) ->
+                node.environment().observer().folded(node, command, meta, before, result));
+        Blueprint<S> blueprint = new Blueprint<>(
+                replica.group(),
+                replica.self(),
+                observed,
+                codec,
+                node.environment().limits().machine());
+        Machine<S> core = switch (point.state()) {
+            case INITIAL -> new Machine<>(blueprint, point.recovered().baseMembers());
+            case SNAPSHOT -> Machine.restored(blueprint, Image.of(Objects.requireNonNull(newest), codec));
+            case LOST -> Machine.withoutState(blueprint);
+        };
+        core.serveReadsFrom(point.recovered().commit());
+        return core;
+    }
+
+    private LogSettings logSettings() {
+        Environment environment = node.environment();
+        SimCodec codec = node.group().codec();
+        return new LogSettings(
+                node.group().electionTimeout(),
+                environment.limits().logBytesMax(),
+                environment.limits().tailBytesMax(),
+                environment.replacesLost(),
+                command -> true,
+                Set.of(),
+                new Capabilities(
+                        environment.featureLevel(node), Set.of(), codec::featureLevel, codec::partsOf, Map.of()));
+    }
+
+    private Held held(ReplicaId replica, Snapshot stored) {
+        Blocks bytes =
+                Objects.requireNonNull(node.disk().snapshots().get(stored.last().index()));
+        return new Held(
+                new SnapshotId(replica.self(), stored.last().index(), bytes.checksum()), stored.last(), bytes.size());
+    }
+
+    void start() {
+        firstMessages.forEach((actor, message) -> node.post(ActorKind.GROUP, actor, message));
+    }
+
+    void stop() {
+        logDriver.stop();
+        machineDriver.stop();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A later message may equal the first one.
+    void receive(ActorKind to, Object message) {
+        Object first = firstMessages.get(to);
+        if (first != null && started.add(to)) {
+            deliver(to, first);
+        }
+        if (message != first) {
+            deliver(to, message);
+        }
+    }
+
+    private void deliver(ActorKind to, Object message) {
+        if (to == ActorKind.LOG) {
+            leadsFrom = message instanceof LogMessage.Lead && !log.leading() ? log.last() : null;
+            logDriver.receive((LogMessage) message);
+            reportLeadership();
+        } else if (to == ActorKind.SNAPSHOTS) {
+            snapshots.receive(message);
+        } else if (to == ActorKind.MACHINE && message instanceof Message.Start) {
+            machineDriver.start();
+        } else if (to == ActorKind.MACHINE) {
+            machineDriver.receive((MachineMessage) message);
+        } else if (message instanceof Message.Start) {
+            electionDriver.start();
+        } else {
+            if (message instanceof ElectionMessage.Silent) {
+                node.environment().observer().silent(node);
+            }
+            electionDriver.receive((ElectionMessage) message);
+        }
+    }
+
+    private void reportLeadership() {
+        EntryId last = leadsFrom;
+        if (last != null && log.leading()) {
+            leadsFrom = null;
+            node.environment().observer().leads(node, last);
+        }
+    }
+
+    /** The simulation reports a dead process to every node. */
+    @Override
+    public void watchProcesses(List<String> nodes) {}
+
+    @Override
+    public void relyOn(List<String> nodes) {
+        node.post(
+                ActorKind.ELECTION,
+                ActorKind.HEARTBEATS,
+                new Message.Rely(node.group().name(), nodes));
+    }
+
+    @Override
+    public void drain() {
+        node.post(ActorKind.ELECTION, ActorKind.ELECTION, new ElectionMessage.Drained());
+    }
+
+    Election election() {
+        return election;
+    }
+
+    ReplicatedLog log() {
+        return log;
+    }
+
+    Machine<?> machine() {
+        return machine;
+    }
+}

@@ -1,0 +1,110 @@
+package io.murmuration.testkit.sim.node;
+
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.driver.SnapshotsDriver;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.snapshot.Effect;
+import io.murmuration.core.snapshot.Snapshots;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/** Runs a {@link SnapshotsDriver}. Encoding and disk access take simulated time. Not thread-safe. */
+final class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
+    private final UUID group;
+    private final SimCodec codec;
+    private final SnapshotsDriver driver;
+
+    SimSnapshots(SimNode node, ReplicaId replica, Snapshots core) {
+        super(node, ActorKind.SNAPSHOTS);
+        this.group = replica.id();
+        this.codec = node.group().codec();
+        this.driver = new SnapshotsDriver(replica, core, this, this);
+    }
+
+    void receive(Object message) {
+        if (message instanceof Message.Encoded m) {
+            driver.encoded(m.request(), m.bytes(), m.bytes().checksum());
+        } else if (message instanceof Message.Saved m && m.durable()) {
+            driver.saved(m.index());
+        } else if (message instanceof Message.Saved m) {
+            driver.saveFailed(m.index(), "no space");
+        } else if (message instanceof Message.Loaded m) {
+            driver.loaded(m.id(), m.bytes());
+        } else if (message instanceof Message.Decoded m) {
+            driver.decoded(m.snapshot().last(), m.snapshot().members(), Image.of(m.snapshot(), codec));
+        } else {
+            driver.receive((SnapshotsMessage) message);
+        }
+    }
+
+    /** The work completes if the process lives. Its result is delivered if this replica does too. */
+    private void inBackground(String what, Supplier<Message> work) {
+        long life = node.lifeOf(ActorKind.SNAPSHOTS);
+        node.environment().aside(node, what, () -> {
+            Message done = work.get();
+            if (node.lifeOf(ActorKind.SNAPSHOTS) == life && node.hears(ActorKind.SNAPSHOTS)) {
+                post(ActorKind.SNAPSHOTS, done);
+            }
+        });
+    }
+
+    @Override
+    public void encode(Effect.Encode effect) {
+        if (effect.image() instanceof SnapshotsMessage.Paused paused) {
+            requireUnchanged(effect.last().index());
+            post(ActorKind.SNAPSHOTS, encoded(effect, (Image<?>) paused.image()));
+        } else if (effect.image() instanceof Image<?> image && codec.isImmutable(image.state())) {
+            inBackground("has encoded a snapshot", () -> encoded(effect, image));
+        } else {
+            driver.needsPause(effect);
+        }
+    }
+
+    private Message encoded(Effect.Encode request, Image<?> image) {
+        return new Message.Encoded(
+                request,
+                codec.encode(image.verified(group, codec, NodeLimits.SNAPSHOT_BYTES_MAX)
+                        .encoded()));
+    }
+
+    /** A state machine that has installed another node's snapshot meanwhile no longer folds into this state. */
+    private void requireUnchanged(long index) {
+        Machine<?> machine = node.machine();
+        if (machine != null && machine.isPaused() && machine.applied().index() != index) {
+            throw Invariant.STILL_STATE.violatedBy(node.name() + " has applied " + machine.applied()
+                    + " before its snapshot at " + index + " was encoded.");
+        }
+    }
+
+    @Override
+    public void decode(Effect.Decode effect) {
+        inBackground("has decoded a snapshot", () -> new Message.Decoded(codec.snapshot(effect.bytes())));
+    }
+
+    @Override
+    public void save(Effect.Save effect) {
+        long index = effect.last().index();
+        inBackground("has saved a snapshot", () -> {
+            boolean room = !node.disk().full();
+            if (room) {
+                node.disk().save(index, effect.bytes());
+            }
+            return new Message.Saved(index, room);
+        });
+    }
+
+    @Override
+    public void load(Effect.Load effect) {
+        inBackground(
+                "has read a snapshot",
+                () -> new Message.Loaded(
+                        effect.id(), node.disk().snapshots().get(effect.id().index())));
+    }
+
+    @Override
+    public void deleteBelow(Effect.DeleteBelow effect) {
+        node.disk().snapshots().headMap(effect.index(), false).clear();
+    }
+}
