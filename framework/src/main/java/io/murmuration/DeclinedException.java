@@ -1,9 +1,10 @@
 package io.murmuration;
 
 /**
- * The group's leader declined an order, or gave it up. Of an order to change the members nothing is left. After one to
- * hand leadership over the leader leads on; a node that did not take over in time may still do so a moment later. The
- * message says what to do.
+ * The group's leader declined or abandoned an admin request. The message gives the cause and the remedy.
+ *
+ * <p>A declined membership change leaves the membership as it was. After a declined leadership transfer the leader
+ * keeps leading, but a target that did not take over in time may still do so shortly afterwards.
  *
  * @since 0.1.0
  */
@@ -11,9 +12,9 @@ public final class DeclinedException extends MurmurationException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Says why.
+     * Creates the exception.
      *
-     * @param message a full sentence with the way out
+     * @param message the cause and the remedy
      */
     public DeclinedException(String message) {
         super(message);

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Why a group does not do what it should, as one node sees it at one moment.
+ * One node's diagnosis of a group at one moment, returned by {@link Replica#explain}.
  *
  * @param group the group's name
- * @param node the node that answers
- * @param summary who leads which term, and how far this node is, as a sentence
- * @param findings what is wrong, the gravest first; empty when all is well
+ * @param node the node that made the diagnosis
+ * @param summary a sentence that gives the leader, the term and this node's progress
+ * @param findings the problems, most severe first; empty if the group is healthy
  * @since 0.1.0
  */
 public record Explanation(String group, String node, String summary, List<Finding> findings) {
@@ -19,22 +19,22 @@ public record Explanation(String group, String node, String summary, List<Findin
     }
 
     /**
-     * Whether nothing is wrong.
+     * Returns whether this node found the group healthy.
      *
-     * @return true if there is no finding
+     * @return true if there are no findings
      */
     public boolean well() {
         return findings.isEmpty();
     }
 
     /**
-     * All of it for an operator.
+     * Formats the findings for an operator.
      *
-     * @return a sentence for each finding, one on a line; one that says so if there is none
+     * @return one line per finding, or a line with the summary if there are none
      */
     public String words() {
         return well()
-                ? "All that " + node + " knows of is well: " + summary
+                ? "Node " + node + " found no problems: " + summary
                 : findings.stream().map(Finding::sentence).collect(Collectors.joining("\n"));
     }
 }

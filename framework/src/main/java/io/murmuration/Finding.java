@@ -3,43 +3,43 @@ package io.murmuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that is not as it should be.
+ * A problem reported by {@link Replica#explain}.
  *
- * @param kind what sort of thing
- * @param about the node that it is about, or null if it is about the group or this node's part in it
- * @param sentence what is wrong, with the values, and what can be done
+ * @param kind the category of the problem
+ * @param about the node that the problem concerns, or null if it concerns the group or the reporting node
+ * @param sentence the problem, the relevant values and the remedy
  * @since 0.1.0
  */
 public record Finding(Kind kind, @Nullable String about, String sentence) {
-    /** What can be wrong. */
+    /** The categories of problems. */
     public enum Kind {
-        /** The replica does not run on this node, or takes no part yet. */
+        /** The replica is not running on this node, or is not participating yet. */
         REPLICA_DOWN,
-        /** The group's members do not name this node. */
+        /** This node is not a member of the group. */
         NOT_A_MEMBER,
-        /** No leader is known here. */
+        /** This node knows of no leader. */
         NO_LEADER,
-        /** An actor of this node, its disk or its fold hangs. */
+        /** An actor, the disk or the fold has stalled on this node. */
         STALLED,
-        /** Entries wait for a majority. */
+        /** Entries are waiting to be acknowledged by a quorum. */
         NOT_COMMITTED,
-        /** What is committed is not in this node's state yet. */
+        /** Committed entries have not been applied to this node's state yet. */
         NOT_APPLIED,
-        /** Commands that were asked on this node wait for their outcome. */
+        /** Commands submitted on this node are waiting for their outcome. */
         NOT_ANSWERED,
-        /** Commands are refused for lack of room. */
+        /** Commands are being refused because a queue or the log is full. */
         OVERLOADED,
-        /** A member lacks a part of the log, or is silent. */
+        /** A member is lagging behind the leader's log, or is not responding. */
         MEMBER_BEHIND,
-        /** The members are being changed. */
+        /** A membership change is in progress. */
         MEMBERS_CHANGING,
-        /** Leadership is being handed over. */
+        /** A leadership transfer is in progress. */
         HANDING_OVER,
-        /** This node's last snapshot was not kept, so its log is not compacted. */
+        /** This node's last snapshot failed, so its log is not being compacted. */
         SNAPSHOT_FAILED,
-        /** Members hold different histories. They serve nothing until an operator chooses one. */
+        /** Members have conflicting histories. They serve no requests until an operator chooses one. */
         FORKED,
-        /** A node belongs to another group of this name. */
+        /** A node belongs to a different group with the same name. */
         OTHER_GROUP,
         /** A member's election timeout or lease setting differs from the leader's. */
         SETTINGS_DIFFER

@@ -6,62 +6,67 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The way to ask a group, from any node of the cluster: a {@link Replica} is one, and a node without a replica gets one
- * from {@link Murmuration#client(String, Class, Class)}. Thread-safe. Stages are completed on threads of Murmuration:
- * what is attached to them without {@code Async} should be quick. If it blocks, other stages are completed later, and
- * nothing else waits.
+ * Sends commands and queries to a group from any node. Every {@link Replica} is a client; a node without a replica gets
+ * one from {@link Murmuration#client(String, Class, Class)}. Thread-safe.
+ *
+ * <p>The returned stages complete on Murmuration's threads, so callbacks attached without an {@code Async} method
+ * should be fast. A callback that blocks delays the completion of other stages, but does not stall the group.
  *
  * @since 0.1.0
  */
 public interface GroupClient {
     /**
-     * The group's name.
+     * Returns the group's name.
      *
-     * @return as given to {@link Group#of} or {@link Murmuration#client(String, Class, Class)}
+     * @return the name given to {@link Group#of} or {@link Murmuration#client(String, Class, Class)}
      */
     String group();
 
     /**
-     * Carries out a command, exactly once, within {@code murmuration.ask-timeout}. On any node: the leader is found,
-     * and the command is retried under the same serial until its outcome is known or the deadline has come.
+     * Submits a command, with {@code murmuration.ask-timeout} as the timeout. The client finds the leader and retries
+     * until the outcome is known or the timeout expires. The group deduplicates these retries, so a command that gets a
+     * reply was applied exactly once. Calling this method again submits a new command.
      *
      * @param command the command
-     * @param <R> the type of its reply
-     * @return the fold's reply; fails with a {@link NotAppliedException} (surely without effect) or an
-     *     {@link OutcomeUnknownException}
+     * @param <R> the type of the reply
+     * @return the fold's reply. Fails with a {@link NotAppliedException} if the command had no effect, and with an
+     *     {@link OutcomeUnknownException} if it may have taken effect
      */
     <R> CompletionStage<R> ask(Command<R> command);
 
     /**
-     * As {@link #ask(Command)}, with a deadline of its own.
+     * Submits a command like {@link #ask(Command)}, with the given timeout.
      *
      * @param command the command
-     * @param timeout how long to try; positive
-     * @param <R> the type of its reply
-     * @return the fold's reply, or the failure
+     * @param timeout how long to keep trying; must be positive
+     * @param <R> the type of the reply
+     * @return the fold's reply; fails as described for {@link #ask(Command)}
      */
     <R> CompletionStage<R> ask(Command<R> command, Duration timeout);
 
     /**
-     * Asks a question, linearizably, within {@code murmuration.ask-timeout}: the reply reflects every command that was
-     * acknowledged anywhere before this call (thesis 6.4). A replica answers from its own node's state; a node without
-     * one asks the members in turn, and another one if the first is silent or refuses. Nothing is written to the log.
+     * Runs a linearizable query, with {@code murmuration.ask-timeout} as the timeout. The reply reflects every command
+     * that was acknowledged on any node before this call (thesis 6.4). A query has no effect and is not written to the
+     * log.
      *
-     * @param query the query; its class must have an answer ({@code StateMachine.Builder.answering})
-     * @param <R> the type of its reply
-     * @return the reply; fails with {@link NotAppliedException.NoLeader} if no member could answer in time, with
-     *     {@link NotAppliedException.QueryFailed} if the function threw or its reply does not fit into a message, or
-     *     with another {@link NotAppliedException}; a query never takes effect
+     * <p>A replica answers from its local state. A remote client sends queries to the members in turn, and tries
+     * another member if one refuses or does not respond.
+     *
+     * @param query the query; its class must be registered with {@code StateMachine.Builder.answering}
+     * @param <R> the type of the reply
+     * @return the reply. Fails with {@link NotAppliedException.NoLeader} if no member could answer in time, with
+     *     {@link NotAppliedException.QueryFailed} if the query's function threw or the reply does not fit in a message,
+     *     or with another {@link NotAppliedException}
      */
     <R> CompletionStage<R> query(Query<R> query);
 
     /**
-     * As {@link #query(Query)}, with a deadline of its own.
+     * Runs a query like {@link #query(Query)}, with the given timeout.
      *
      * @param query the query
-     * @param timeout how long to try; positive
-     * @param <R> the type of its reply
-     * @return the reply, or the failure
+     * @param timeout how long to keep trying; must be positive
+     * @param <R> the type of the reply
+     * @return the reply; fails as described for {@link #query(Query)}
      */
     <R> CompletionStage<R> query(Query<R> query, Duration timeout);
 }

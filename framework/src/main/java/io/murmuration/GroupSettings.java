@@ -9,33 +9,36 @@ import java.util.Objects;
 import java.util.OptionalInt;
 
 /**
- * What {@code murmuration} in the configuration says to one group. Defaults and consequences are in this library's
- * {@code reference.conf}.
+ * A group's settings, read from the {@code murmuration} section of the configuration. This library's
+ * {@code reference.conf} gives the defaults and explains each key.
  *
  * @param node this node's stable name
- * @param founders the names of the nodes that found the group, and whom this node asks for it while it belongs to none;
- *     later changes of members go through the log
- * @param mayFound false for a group that must exist already
- * @param replaceLost whether this node, while it leads, replaces a voter that has lost its disk without an order
- * @param electionTimeout T: timers are drawn from T to 2 T, heartbeats go each T / 10 (§5.2)
- * @param askTimeout the deadline of an ask or a read that names none
- * @param commandBytesMax the largest encoded command
- * @param logBytesMax the largest log in memory; beyond it the group says {@code Overloaded}
- * @param tailBytesMax how much of the log in front of the last snapshot is kept for slow followers
- * @param snapshotEveryBytes a snapshot is taken when entries of so many bytes were applied since the last one
- * @param snapshotBytesMax the largest snapshot
- * @param gatewayBytesMax the largest sum of commands that wait in this node's Gateway
- * @param watchBytesMax how much of what this node applied is remembered for those who watch; 0 for nothing
+ * @param founders the names of the initial members, which this node also contacts while it is not a member; later
+ *     membership changes go through the log
+ * @param mayFound whether this node may bootstrap the group; false if the group must already exist
+ * @param replaceLost whether this node, as leader, automatically replaces a voter that has lost its disk
+ * @param electionTimeout T: election timers are chosen randomly from T to 2 T, and heartbeats are sent every T / 10
+ *     (§5.2)
+ * @param askTimeout the default timeout of commands and reads
+ * @param commandBytesMax the maximum size of an encoded command
+ * @param logBytesMax the maximum size of the log in memory; beyond it, commands fail with {@code Overloaded}
+ * @param tailBytesMax how much of the log before the last snapshot is retained for lagging followers
+ * @param snapshotEveryBytes how many bytes of entries are applied between two snapshots
+ * @param snapshotBytesMax the maximum size of a snapshot
+ * @param gatewayBytesMax the maximum total size of the commands pending in this node's Gateway
+ * @param watchBytesMax how many bytes of applied commands and replies are retained for {@link Replica#watch}; 0 for
+ *     none
  * @param journalPlugin the id of the Pekko Persistence journal plugin
  * @param snapshotPlugin the id of the Pekko Persistence snapshot-store plugin
- * @param dispatcher the dispatcher of all actors of the group
- * @param priority who of two healthy voters should rather lead: the higher, 0 to 100; votes do not depend on it
- * @param leaseDriftPercent by how many percent two clocks may drift apart, if the leader may confirm reads without a
- *     round of heartbeats; empty if it may not (thesis 6.4.1)
+ * @param dispatcher the dispatcher of the group's actors, except the one that runs the folds
+ * @param priority this node's leadership priority, 0 to 100; the healthy voter with the higher value is preferred, but
+ *     votes do not depend on it
+ * @param leaseDriftPercent the maximum clock drift between nodes that lease reads assume, in percent; empty if lease
+ *     reads are off (thesis 6.4.1)
  * @param featureLevelMax the highest feature level that this node allows its groups to activate
  * @param snapshotOverrides the names of the groups that keep a snapshot although it failed verification
  * @param foundsOnce whether this process was started to bootstrap its groups, and refuses those that it already has
- * @param keptHistories the tokens of halted replicas that are to run again
+ * @param keptHistories the tokens that allow halted replicas to run again
  * @since 0.1.0
  */
 public record GroupSettings(
@@ -68,12 +71,16 @@ public record GroupSettings(
 
     private static final int PRIORITY_MAX = 100;
     private static final int DRIFT_PERCENT_MAX = 90;
-    private static final String WRONG_LEASE = "murmuration.lease-reads must be off, or by how much two clocks may drift"
-            + " apart, 1% to " + DRIFT_PERCENT_MAX + "%, for example \"10%\".";
-    /** What one array can hold. */
+    private static final String WRONG_LEASE = "murmuration.lease-reads must be off, or the maximum clock drift"
+            + " between nodes, 1% to " + DRIFT_PERCENT_MAX + "%, for example \"10%\".";
+    /** The maximum size of an array. */
     private static final long SNAPSHOT_BYTES_LIMIT = Integer.MAX_VALUE - 64;
 
-    /** Checks what can be checked before anything starts. */
+    /**
+     * Validates the settings.
+     *
+     * @throws IllegalArgumentException if a value is out of range
+     */
     public GroupSettings {
         Objects.requireNonNull(journalPlugin);
         founders = List.copyOf(founders);
@@ -83,7 +90,7 @@ public record GroupSettings(
                 featureLevelMax >= FeatureLevel.BASE && featureLevelMax <= FeatureLevel.LATEST,
                 wrongLevel(String.valueOf(featureLevelMax)));
         require(!node.isBlank(), "murmuration.node is empty; give this node a stable name, for example \"n1\".");
-        require(!founders.isEmpty(), "murmuration.members is empty; name the nodes that found the group.");
+        require(!founders.isEmpty(), "murmuration.members is empty; list the group's initial members.");
         require(
                 founders.stream().distinct().count() == founders.size(),
                 "murmuration.members names a node twice: " + founders + ".");
@@ -96,21 +103,21 @@ public record GroupSettings(
         require(tailBytesMax >= 0, "murmuration.tail-bytes-max must not be negative.");
         require(snapshotEveryBytes >= 1 << 10, "murmuration.snapshot-every-bytes must be at least 1 KiB.");
         require(
-                tailBytesMax <= logBytesMax / 2 - snapshotEveryBytes, // their sum may exceed a long
+                tailBytesMax <= logBytesMax / 2 - snapshotEveryBytes, // their sum could overflow a long
                 "murmuration.snapshot-every-bytes (" + snapshotEveryBytes + ") and murmuration.tail-bytes-max ("
-                        + tailBytesMax + ") may have no more than half of murmuration.log-bytes-max (" + logBytesMax
-                        + ") between them: the log grows while a snapshot is taken. Raise log-bytes-max.");
+                        + tailBytesMax + ") together must not exceed half of murmuration.log-bytes-max (" + logBytesMax
+                        + "), because the log grows while a snapshot is taken. Raise log-bytes-max.");
         require(
                 snapshotBytesMax > 0 && snapshotBytesMax <= SNAPSHOT_BYTES_LIMIT,
                 "murmuration.snapshot-bytes-max is " + snapshotBytesMax + "; it must be 1 byte to "
-                        + SNAPSHOT_BYTES_LIMIT + ". Larger state belongs into more groups.");
+                        + SNAPSHOT_BYTES_LIMIT + ". Split a larger state into several groups.");
         require(
                 gatewayBytesMax >= commandBytesMax,
                 "murmuration.gateway-bytes-max must not be below command-bytes-max.");
         require(
                 watchBytesMax == 0 || (watchBytesMax >= 1 << 20 && watchBytesMax <= 1 << 30),
                 "murmuration.watch-bytes-max is " + watchBytesMax
-                        + "; it must be 1 MiB to 1 GiB, or 0 if nobody watches commands.");
+                        + "; it must be 1 MiB to 1 GiB, or 0 if the application does not watch commands.");
         require(
                 priority >= 0 && priority <= PRIORITY_MAX,
                 "murmuration.priority is " + priority + "; it must be 0 to " + PRIORITY_MAX + ".");
@@ -121,7 +128,7 @@ public record GroupSettings(
     }
 
     /**
-     * Settings that allow the latest feature level and override no snapshot verification.
+     * Creates settings that allow the latest feature level and override no snapshot verification.
      *
      * @param node see {@link #node()}
      * @param founders see {@link #founders()}
@@ -187,12 +194,12 @@ public record GroupSettings(
     }
 
     /**
-     * Reads the settings.
+     * Reads the settings from a configuration.
      *
-     * @param config the whole configuration of the ActorSystem
+     * @param config the ActorSystem's whole configuration
      * @return the settings
-     * @throws IllegalArgumentException if a value is missing, of a wrong type or out of range, with the key and what to
-     *     do
+     * @throws IllegalArgumentException if a value is missing, has the wrong type or is out of range; the message gives
+     *     the key and the remedy
      */
     public static GroupSettings from(Config config) {
         try {
@@ -208,8 +215,8 @@ public record GroupSettings(
                         unusable);
             }
             throw new IllegalArgumentException(
-                    unusable.getMessage() + "; write it as this library's reference.conf does, and names of nodes as"
-                            + " [n1, n2].",
+                    unusable.getMessage() + "; use the format shown in this library's reference.conf, and write node"
+                            + " names as [n1, n2].",
                     unusable);
         }
     }

@@ -1,10 +1,11 @@
 package io.murmuration;
 
 /**
- * A value and the index of the log that it reflects: every entry up to that index, and none behind it.
+ * A value that was read from the state, with its log index. The value reflects every entry up to that index and none
+ * after it.
  *
- * @param index the index of the last entry that was applied
- * @param value what was read
+ * @param index the index of the last applied entry
+ * @param value the value that was read
  * @param <T> the type of the value
  * @since 0.1.0
  */

@@ -5,12 +5,13 @@ import io.murmuration.core.model.Peer;
 import java.util.List;
 
 /**
- * Who belongs to a group, by the names of their nodes (§6).
+ * A group's members, by node name (§6).
  *
- * @param voters those who vote and are counted; sorted
- * @param outgoing while the voters change: all voters of the old configuration, those who stay included; a majority of
- *     them is needed too. Else empty
- * @param learners those who receive the log and are not counted, most often on their way to become voters; sorted
+ * @param voters the members that vote and count toward the quorum; sorted
+ * @param outgoing during a change of voters, all voters of the old configuration, including those that remain; a
+ *     majority of them is also required. Otherwise empty
+ * @param learners the members that receive the log but do not vote, usually while they catch up to become voters;
+ *     sorted
  * @since 0.1.0
  */
 public record MembersView(List<String> voters, List<String> outgoing, List<String> learners) {
@@ -22,10 +23,10 @@ public record MembersView(List<String> voters, List<String> outgoing, List<Strin
     }
 
     /**
-     * The names of members.
+     * Creates a view of a configuration.
      *
-     * @param members with their incarnations
-     * @return without them
+     * @param members the configuration, which identifies members by name and incarnation
+     * @return the members' names
      */
     public static MembersView of(Members members) {
         return new MembersView(names(members.voters()), names(members.outgoing()), names(members.learners()));

@@ -6,98 +6,105 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Changes who belongs to a group: ordered on any node with a replica, carried out by the leader (§6, thesis 4).
- * Thread-safe. The page {@code docs/operations/membership.md} tells the whole way.
+ * Changes a group's membership (§6, thesis 4). A request can be made on any node with a replica, and the leader carries
+ * it out. See {@code docs/operations/membership.md} for the procedures. Thread-safe.
  *
- * <p>An order says what is to be: a group for which it is so already settles it at once, and ordering it twice, also at
- * two nodes, does no harm. Whoever joins is a learner first and is promoted to a voter when it has caught up; voters
- * change by joint consensus, in which a majority of the old and one of the new voters decide. One change at a time: a
- * different order is declined meanwhile. Commands are carried out as ever.
+ * <p>Requests are idempotent. Each describes a target, and completes at once if the group already matches it, so it is
+ * safe to repeat a request, even on another node. A new member joins as a learner and is promoted to voter when it has
+ * caught up. Voters change by joint consensus, which requires a majority of both the old and the new voters. Only one
+ * change runs at a time, and the leader declines a different request meanwhile. The group keeps processing commands
+ * throughout.
  *
- * <p>The stages complete with the members in force when the change is committed. They fail with a
- * {@link DeclinedException} if the leader declines the change or gives it up (nothing of it is left), with a
- * {@link NotAppliedException} if it was never said to anybody ({@link NotAppliedException.NoLeader} at the deadline,
- * {@link NotAppliedException.Overloaded} if too many orders wait on this node, {@link NotAppliedException.Closed} if
- * the group was stopped here), and with an {@link OutcomeUnknownException} if it is not settled by the deadline: it may
- * go on then. What it waits for is in the message, and in {@link Status#change} of the node that leads.
+ * <p>The returned stages complete with the new configuration when the change is committed. They fail with:
  *
- * <p>All methods throw an {@link IllegalArgumentException} if no node is named, a name is blank, or the timeout is not
+ * <ul>
+ *   <li>{@link DeclinedException} if the leader declines or abandons the change, which leaves the membership as it was;
+ *   <li>{@link NotAppliedException} if the request was never sent: {@link NotAppliedException.NoLeader} at the timeout,
+ *       {@link NotAppliedException.Overloaded} if too many admin requests are pending on this node, or
+ *       {@link NotAppliedException.Closed} if the group was stopped on this node;
+ *   <li>{@link OutcomeUnknownException} if there is no result before the timeout. The change may still continue. The
+ *       message, and {@link Status#change} on the leader, say what it is waiting for.
+ * </ul>
+ *
+ * <p>All methods throw an {@link IllegalArgumentException} if no node is given, a name is blank, or the timeout is not
  * positive.
  *
  * @since 0.1.0
  */
 public interface Membership {
-    /** How long an order is tried for that names no deadline: a learner may have a large state to fetch. */
+    /** The default timeout of a membership change. It is long because a learner may have to fetch a large state. */
     Duration PATIENCE = Duration.ofMinutes(5);
 
     /**
-     * Makes a node a voter, within {@link #PATIENCE}. It must run with this group started, with an empty disk or with
-     * the one that it had when it was a member; if it does not answer within 20 election time-outs, this is declined.
+     * Adds a node as a voter, with the {@linkplain #PATIENCE default timeout}. The node must have started this group,
+     * either with an empty disk or with the disk that it had as a member. The request is declined if the node does not
+     * respond within 20 election timeouts.
      *
-     * @param node its stable name ({@code murmuration.node})
-     * @return the members in force
+     * @param node the node's name ({@code murmuration.node})
+     * @return the new configuration
      */
     default CompletionStage<MembersView> add(String node) {
         return add(List.of(node), PATIENCE);
     }
 
     /**
-     * Makes nodes voters, all in one change.
+     * Adds several nodes as voters in one change.
      *
-     * @param nodes their names
-     * @param timeout how long to try; positive
-     * @return the members in force
+     * @param nodes the nodes' names
+     * @param timeout how long to keep trying; must be positive
+     * @return the new configuration
      */
     CompletionStage<MembersView> add(Collection<String> nodes, Duration timeout);
 
     /**
-     * Removes a node from the group, within {@link #PATIENCE}. Removing the leader is possible: it hands over when the
-     * change is committed. A learner can be removed too. The node says in its status that it was removed; it can be
-     * stopped once this has completed.
+     * Removes a voter or learner, with the {@linkplain #PATIENCE default timeout}. A leader that is removed transfers
+     * leadership when the change is committed. The removed node reports the removal in its status, and can be stopped
+     * once the returned stage has completed.
      *
-     * @param node its name
-     * @return the members in force
+     * @param node the node's name
+     * @return the new configuration
      */
     default CompletionStage<MembersView> remove(String node) {
         return remove(List.of(node), PATIENCE);
     }
 
     /**
-     * Removes nodes from the group, all in one change.
+     * Removes several members in one change.
      *
-     * @param nodes their names; not all voters
-     * @param timeout how long to try; positive
-     * @return the members in force
+     * @param nodes the nodes' names; at least one voter must remain
+     * @param timeout how long to keep trying; must be positive
+     * @return the new configuration
      */
     CompletionStage<MembersView> remove(Collection<String> nodes, Duration timeout);
 
     /**
-     * Replaces a member that has lost its disk by the node of the same name that runs now: the old incarnation goes,
-     * the new one is a learner first, and then a voter. Nothing changes if its disk was not lost. With
-     * {@code murmuration.replace-lost = automatic} the leader does so by itself.
+     * Replaces a voter that has lost its disk with the node that now runs under the same name, with the
+     * {@linkplain #PATIENCE default timeout}. The old incarnation is removed, and the new one joins as a learner and
+     * then becomes a voter. Nothing changes if the disk was not lost. With {@code murmuration.replace-lost =
+     * automatic}, the leader does this without a request.
      *
      * @param node the name of a voter
-     * @return the members in force
+     * @return the new configuration
      */
     default CompletionStage<MembersView> replace(String node) {
         return replace(node, PATIENCE);
     }
 
     /**
-     * As {@link #replace(String)}, with a deadline of its own.
+     * Replaces a voter like {@link #replace(String)}, with the given timeout.
      *
      * @param node the name of a voter
-     * @param timeout how long to try; positive
-     * @return the members in force
+     * @param timeout how long to keep trying; must be positive
+     * @return the new configuration
      */
     CompletionStage<MembersView> replace(String node, Duration timeout);
 
     /**
-     * Makes exactly these nodes the voters, in one change, and leaves no learner.
+     * Makes exactly the given nodes the voters, in one change, and leaves no learners.
      *
-     * @param nodes their names, at least one
-     * @param timeout how long to try; positive
-     * @return the members in force
+     * @param nodes the nodes' names, at least one
+     * @param timeout how long to keep trying; must be positive
+     * @return the new configuration
      */
     CompletionStage<MembersView> set(Collection<String> nodes, Duration timeout);
 }

@@ -17,8 +17,11 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way in: starts groups on this node. One per ActorSystem; thread-safe. When the ActorSystem shuts down in order,
- * the groups stop first: what is open is answered honestly, and writes in flight are settled.
+ * Starts and stops groups and clients on this node. This is the library's entry point, with one instance per
+ * ActorSystem. Thread-safe.
+ *
+ * <p>When the ActorSystem shuts down gracefully, the groups stop first: pending requests complete with their known
+ * outcome or as unknown, and writes in flight finish.
  *
  * <pre>{@code
  * Replica<Long> counter = Murmuration.get(system).start(Group.of("counter", Counter.machine()));
@@ -31,20 +34,20 @@ public final class Murmuration implements Extension {
 
     private final NodeRuntime node;
     private final Map<String, Replica<?>> replicas = new ConcurrentHashMap<>();
-    private final Map<String, Access> clients = new ConcurrentHashMap<>();
+    private final Map<String, TypedClient> clients = new ConcurrentHashMap<>();
 
-    /** A client, and for what it was made. */
-    private record Access(Class<?> commands, @Nullable Class<?> queries, GroupClient client) {}
+    /** A client and the types that it was created for. */
+    private record TypedClient(Class<?> commands, @Nullable Class<?> queries, GroupClient client) {}
 
     private Murmuration(ActorSystem<?> system) {
         this.node = new NodeRuntime(system);
     }
 
     /**
-     * The Murmuration of an ActorSystem.
+     * Returns the extension of an ActorSystem.
      *
-     * @param system any typed ActorSystem with a Pekko remoting provider
-     * @return always the same for one system
+     * @param system a typed ActorSystem with a Pekko remoting provider
+     * @return the system's single instance
      */
     public static Murmuration get(ActorSystem<?> system) {
         return Id.INSTANCE.apply(system);
@@ -64,43 +67,45 @@ public final class Murmuration implements Extension {
     }
 
     /**
-     * Starts this node's replica of a group. Recovery, founding and election go on behind it, and what is asked
-     * meanwhile waits until its deadline.
+     * Starts this node's replica of a group. Recovery, bootstrap and election continue in the background, and requests
+     * made meanwhile wait until their timeout.
      *
-     * @param group the group, the same on all nodes
+     * @param group the group's definition, which must be the same on all nodes
      * @param <S> the type of the state
      * @return the replica
-     * @throws IllegalArgumentException if the settings are wrong or the machine's types cannot be encoded
-     * @throws IllegalStateException if the group was already started on this node or has a client here, or the node is
-     *     being stopped
+     * @throws IllegalArgumentException if the settings are invalid or the state machine's types cannot be encoded
+     * @throws IllegalStateException if this node has already started the group or has a client for it, or is shutting
+     *     down
      */
     public <S> Replica<S> start(Group<S> group) {
         return node.start(group, false, replicas);
     }
 
     /**
-     * As {@link #start}, but creates the group if it does not exist: also with {@code murmuration.found = never}, and
-     * under the name of a deleted group. Call it on every initial member, and only when the group is meant to be new.
-     * Called at every start, it would create a second group after a lost disk.
+     * Starts a replica like {@link #start}, and bootstraps the group if it does not exist. This works even with
+     * {@code murmuration.found = never}, and with the name of a deleted group.
      *
-     * @param group the group
-     * @param <S> the type of its state
+     * <p>Call it on every initial member, and only when the group is meant to be new. If it is called at every start,
+     * it can create a second group after a disk is lost.
+     *
+     * @param group the group's definition
+     * @param <S> the type of the state
      * @return the replica
-     * @throws IllegalArgumentException as {@link #start} throws it
-     * @throws IllegalStateException as {@link #start} throws it
+     * @throws IllegalArgumentException as described for {@link #start}
+     * @throws IllegalStateException as described for {@link #start}
      */
     public <S> Replica<S> create(Group<S> group) {
         return node.start(group, true, replicas);
     }
 
     /**
-     * Stops this node's replica of a group, if it runs, and erases its data. The group goes on. A later {@link #start}
-     * waits to be added as a new member; from feature level 2 on it never bootstraps. To end the group itself, call
-     * {@link Replica#deleteGroup}.
+     * Stops this node's replica of a group, if it is running, and erases its data. The group continues on its other
+     * members. After a later {@link #start}, the replica waits to be added as a new member; from feature level 2 on, it
+     * never bootstraps. To delete the whole group, call {@link Replica#deleteGroup}.
      *
      * @param group the group's name
-     * @return completed when the data is gone; fails with an {@link IllegalStateException}, and changes nothing, unless
-     *     the replica knows that it was removed from the members, or has halted
+     * @return a stage that completes when the data is erased. It fails with an {@link IllegalStateException}, and
+     *     nothing changes, unless the replica has halted or knows that it was removed from the group
      */
     public CompletionStage<Void> removeReplica(String group) {
         Group.requireName(group);
@@ -121,11 +126,12 @@ public final class Murmuration implements Extension {
     }
 
     /**
-     * As {@link #removeReplica}, also for a member. To the group that is a lost disk: with a majority of them it is
-     * lost for good. Use it for a group that cannot commit its own deletion.
+     * Erases a replica like {@link #removeReplica}, even if it is still a member. To the group this is a lost disk, so
+     * doing it on a majority of the voters destroys the group permanently. Use it for a group that cannot commit its
+     * own deletion.
      *
      * @param group the group's name
-     * @return completed when the data is gone
+     * @return a stage that completes when the data is erased
      */
     public CompletionStage<Void> forceRemoveReplica(String group) {
         Group.requireName(group);
@@ -135,33 +141,35 @@ public final class Murmuration implements Extension {
     }
 
     /**
-     * The way to a group that runs on other nodes, for its commands only.
+     * Returns a client for a group that runs on other nodes, for commands only.
      *
      * @param group the group's name
-     * @param commands the sealed interface of all its commands, as given to {@code covering}
-     * @return as {@link #client(String, Class, Class)} returns it
-     * @throws IllegalArgumentException if the settings are wrong or the types cannot be encoded
-     * @throws IllegalStateException if this node has a client of that group for other types, or is being stopped
+     * @param commands the sealed interface of all commands, as passed to {@code covering}
+     * @return the client, as described for {@link #client(String, Class, Class)}
+     * @throws IllegalArgumentException if the settings are invalid or the types cannot be encoded
+     * @throws IllegalStateException if this node already has a client for the group with other types, or is shutting
+     *     down
      */
     public GroupClient client(String group, Class<?> commands) {
         return clientOf(group, commands, null);
     }
 
     /**
-     * The way to a group that runs on other nodes: this node needs no replica, no journal and no folds, but a name of
-     * its own ({@code murmuration.node}) by which the others can reach it. The group is looked for among
-     * {@code murmuration.members}, {@code murmuration.addresses} and the cluster's members, and what is asked meanwhile
-     * waits until its deadline.
+     * Returns a client for a group that runs on other nodes. This node needs no replica, journal or folds, but it needs
+     * its own name ({@code murmuration.node}) so that the members can reach it. The client looks for the group on the
+     * nodes in {@code murmuration.members}, {@code murmuration.addresses} and the Pekko cluster. Requests made
+     * meanwhile wait until their timeout.
      *
-     * <p>On a node that has started the group, its replica is returned. A node that has a client of a group cannot
-     * start the group any more: start the replica first.
+     * <p>If this node has started the group, this method returns the replica. A node that has a client for a group
+     * cannot start that group, so start the replica first.
      *
      * @param group the group's name
-     * @param commands the sealed interface of all its commands, as given to {@code covering}
-     * @param queries the sealed interface of all its queries
-     * @return the client; the same if it is asked for again
-     * @throws IllegalArgumentException if the settings are wrong or the types cannot be encoded
-     * @throws IllegalStateException if this node has a client of that group for other types, or is being stopped
+     * @param commands the sealed interface of all commands, as passed to {@code covering}
+     * @param queries the sealed interface of all queries
+     * @return the client; repeated calls return the same instance
+     * @throws IllegalArgumentException if the settings are invalid or the types cannot be encoded
+     * @throws IllegalStateException if this node already has a client for the group with other types, or is shutting
+     *     down
      */
     public GroupClient client(String group, Class<?> commands, Class<?> queries) {
         return clientOf(group, commands, queries);
@@ -172,38 +180,41 @@ public final class Murmuration implements Extension {
         if (replica != null) {
             return replica;
         }
-        Access known = clients.get(group);
+        TypedClient known = clients.get(group);
         if (known == null) {
-            known = new Access(commands, queries, node.client(group, commands, queries));
+            known = new TypedClient(commands, queries, node.client(group, commands, queries));
             clients.put(group, known);
         }
         if (!known.commands().equals(commands) || !Objects.equals(known.queries(), queries)) {
             throw new IllegalStateException(
-                    "This node has a client of group " + group + " already, for the commands of "
+                    "This node already has a client of group " + group + ", for the commands of "
                             + known.commands().getName()
                             + (known.queries() == null
                                     ? " and no queries"
                                     : " and the queries of " + known.queries().getName())
-                            + "; make it once, for all types that are needed.");
+                            + "; create the client once, with all the types that it needs.");
         }
         return known.client();
     }
 
     /**
-     * Stops this node's replica of a group in order: if it leads it hands leadership over first, then nothing new is
-     * accepted, what is open is answered honestly, writes in flight are settled. The group goes on without it while a
-     * majority of its members runs, this one included among those counted; its disk stays, and {@link #start} takes it
-     * up again. The former {@link Replica} stays stopped.
+     * Shuts down this node's replica of a group gracefully. A leader first transfers leadership. The replica then
+     * refuses new requests, completes pending ones with their known outcome or as unknown, and finishes its writes in
+     * flight.
+     *
+     * <p>The node remains a member, so the group stays available only while a majority of all voters, counting this one
+     * in the total, is running. The data stays on disk, and {@link #start} resumes from it with a new {@link Replica}.
+     * The old instance stays stopped.
      *
      * @param group the group's name
-     * @return completed when the replica has stopped, on a thread that may start it again; fails with an
-     *     {@link IllegalStateException} if none was started, or if it hangs and cannot be stopped
+     * @return a stage that completes when the replica has stopped, on a thread that may start it again. It fails with
+     *     an {@link IllegalStateException} if the group was not started, or if the replica hangs and cannot be stopped
      */
     public CompletionStage<Void> stop(String group) {
         Replica<?> replica = replicas.get(group);
-        Access client = clients.get(group);
+        TypedClient client = clients.get(group);
         return node.stop(group).whenComplete((stopped, failure) -> {
-            // Only these: whoever stops it too may hear of it first, and start it again.
+            // Remove only these instances: a concurrent stop may complete first and restart the group.
             if (failure == null && replica != null) {
                 replicas.remove(group, replica);
             }
@@ -214,27 +225,28 @@ public final class Murmuration implements Extension {
     }
 
     /**
-     * The replicas that were started on this node.
+     * Returns the replicas that were started on this node.
      *
-     * @return those of all groups, in no order
+     * @return the replicas of all groups, in no particular order
      */
     public Collection<Replica<?>> replicas() {
         return List.copyOf(replicas.values());
     }
 
     /**
-     * Whether this node has a part in any group.
+     * Returns whether this node participates in any group.
      *
-     * @return true while it has a replica or a client that was not stopped
+     * @return true while it has a replica or a client that has not been stopped
      */
     public boolean hasGroups() {
         return !replicas.isEmpty() || !clients.isEmpty();
     }
 
     /**
-     * The groups that have ended for good on this node although nobody stopped them: a reason to restart the process.
+     * Returns the groups that have terminated permanently on this node without being stopped. Restart the process if
+     * there are any.
      *
-     * @return their names; empty while all is well
+     * @return the groups' names; empty on a healthy node
      */
     public Collection<String> failed() {
         return node.failed();

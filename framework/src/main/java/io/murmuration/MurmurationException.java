@@ -1,9 +1,10 @@
 package io.murmuration;
 
 /**
- * Something that was asked of a group did not come about as hoped. For what was asked there are two kinds, and the
- * difference is a promise: {@link NotAppliedException} is surely without effect, {@link OutcomeUnknownException} may
- * have taken effect. A {@link WatchException} ends a stream, and says nothing of any command.
+ * The base class of Murmuration's failures. For a command, the subclass is a guarantee: after a
+ * {@link NotAppliedException} the command had no effect, and after an {@link OutcomeUnknownException} it may have taken
+ * effect. A {@link DeclinedException} is the leader's refusal of an admin request. A {@link WatchException} ends a
+ * stream and implies nothing about any command.
  *
  * @since 0.1.0
  */
@@ -12,10 +13,10 @@ public abstract sealed class MurmurationException extends RuntimeException
     private static final long serialVersionUID = 1L;
 
     /**
-     * Says what happened and what to do. It has no stack trace: that would show Murmuration's own thread and not the
-     * caller's, and it would cost most when there is least time, under overload.
+     * Creates an exception without a stack trace. A trace would show Murmuration's thread instead of the caller's, and
+     * would be most expensive under overload.
      *
-     * @param message a full sentence
+     * @param message the problem and the remedy
      */
     protected MurmurationException(String message) {
         super(message, null, true, false);

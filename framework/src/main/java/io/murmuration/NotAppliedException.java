@@ -3,8 +3,8 @@ package io.murmuration;
 import java.time.Duration;
 
 /**
- * The command surely had no effect, and never will have: no copy of it left this node, or every copy that left was
- * refused before it was appended, or the fold itself said no. Asking again is safe.
+ * The command had no effect and never will, so it is safe to send it again. Either it never left this node, or every
+ * copy was refused before it was appended to the log, or the fold rejected it. The subclass gives the cause.
  *
  * @since 0.1.0
  */
@@ -15,17 +15,17 @@ public abstract sealed class NotAppliedException extends MurmurationException {
         super(message);
     }
 
-    /** A bound is reached: ask again later. */
+    /** A queue or the log is full. Retry after {@link #retryAfter}. */
     public static final class Overloaded extends NotAppliedException {
         private static final long serialVersionUID = 1L;
 
         private final Duration retryAfter;
 
         /**
-         * Says which bound.
+         * Creates the exception.
          *
-         * @param message a full sentence with the values and the way out
-         * @param retryAfter how long to wait before asking again
+         * @param message the limit that was reached, the values and the remedy
+         * @param retryAfter how long to wait before retrying
          */
         public Overloaded(String message, Duration retryAfter) {
             super(message);
@@ -33,11 +33,11 @@ public abstract sealed class NotAppliedException extends MurmurationException {
         }
 
         /**
-         * When asking again makes sense. A tenth of the election time-out, doubled each time that the leader refuses
-         * again before it has answered anything, up to the election time-out. A hint: nothing is reserved, so callers
-         * that are many do well to add some randomness of their own.
+         * Returns the suggested delay before a retry. It starts at a tenth of the election timeout and doubles, up to
+         * the election timeout, each time the leader refuses again without having answered anything in between. No
+         * capacity is reserved for the retry, so add jitter if there are many callers.
          *
-         * @return how long to wait, positive
+         * @return a positive duration
          */
         public Duration retryAfter() {
             return retryAfter;
@@ -45,18 +45,18 @@ public abstract sealed class NotAppliedException extends MurmurationException {
     }
 
     /**
-     * The session in which this node asks had ended before the command was applied: it had been idle for an hour of the
-     * log's time, or 10,000 others were used since. The group refused the command, and its deadline passed before the
-     * automatic retry in a new session could be applied. Where an earlier copy of the command may have been applied, it
-     * is not retried and fails with {@link OutcomeUnknownException} instead.
+     * This node's session ended before the command was applied, because it had been idle for an hour of log time or
+     * 10,000 other sessions were used more recently. The group refused the command, and the timeout expired before the
+     * automatic retry in a new session could be applied. If an earlier copy of the command may have been applied, it is
+     * not retried and fails with {@link OutcomeUnknownException} instead.
      */
     public static final class SessionEnded extends NotAppliedException {
         private static final long serialVersionUID = 1L;
 
         /**
-         * Says which session.
+         * Creates the exception.
          *
-         * @param message a full sentence with the way out
+         * @param message the session that ended, and the remedy
          */
         public SessionEnded(String message) {
             super(message);
@@ -64,24 +64,28 @@ public abstract sealed class NotAppliedException extends MurmurationException {
     }
 
     /**
-     * No leader was found within the deadline: a majority of the group cannot be reached, or an election is going on.
-     * Or a command never left this node, since the leader did not answer those before it. Or a confirmed read missed
-     * its deadline, for example behind a slow read function or fold; the message names the cause.
+     * No leader answered before the timeout. The message names the cause, which is one of these:
+     *
+     * <ul>
+     *   <li>A quorum is unreachable, or an election is in progress.
+     *   <li>The command never left this node, because the leader had not answered earlier commands.
+     *   <li>The leader confirmed a read, but the read still timed out, for example behind a slow read function or fold.
+     * </ul>
      */
     public static final class NoLeader extends NotAppliedException {
         private static final long serialVersionUID = 1L;
 
         /**
-         * Says how long was waited and why there is no leader.
+         * Creates the exception.
          *
-         * @param message a full sentence
+         * @param message how long the request waited, and why there is no leader
          */
         public NoLeader(String message) {
             super(message);
         }
     }
 
-    /** The fold said no ({@code Applied.rejected}). */
+    /** The fold rejected the command with {@code Applied.rejected}. The state that the fold returned is kept. */
     public static final class Rejected extends NotAppliedException {
         private static final long serialVersionUID = 1L;
 
@@ -89,10 +93,10 @@ public abstract sealed class NotAppliedException extends MurmurationException {
         private final long index;
 
         /**
-         * Passes on what the fold said.
+         * Creates the exception.
          *
-         * @param reason the fold's own words
-         * @param index the index at which it said so
+         * @param reason the reason that the fold gave
+         * @param index the log index of the command
          */
         public Rejected(String reason, long index) {
             super("The command was rejected at index " + index + ": " + reason);
@@ -101,7 +105,7 @@ public abstract sealed class NotAppliedException extends MurmurationException {
         }
 
         /**
-         * The fold's own words.
+         * Returns the fold's reason for the rejection.
          *
          * @return the reason given to {@code Applied.rejected}
          */
@@ -110,7 +114,7 @@ public abstract sealed class NotAppliedException extends MurmurationException {
         }
 
         /**
-         * Where in the log the fold said so.
+         * Returns the log index of the rejected command.
          *
          * @return the index of the entry
          */
@@ -124,9 +128,9 @@ public abstract sealed class NotAppliedException extends MurmurationException {
         private static final long serialVersionUID = 1L;
 
         /**
-         * Says which bound.
+         * Creates the exception.
          *
-         * @param message a full sentence with both sizes
+         * @param message the encoded size and the limit
          */
         public TooLarge(String message) {
             super(message);
@@ -134,16 +138,16 @@ public abstract sealed class NotAppliedException extends MurmurationException {
     }
 
     /**
-     * A query was not answered although a replica had it: its function threw, or its reply cannot be encoded or does
-     * not fit into a message. The same query would fail again on any node while the state is what it is.
+     * A replica received the query but could not answer it: the query's function threw, or the reply cannot be encoded
+     * or does not fit in a message. The same query fails on every node as long as the state is unchanged.
      */
     public static final class QueryFailed extends NotAppliedException {
         private static final long serialVersionUID = 1L;
 
         /**
-         * Says what is wrong: for a function that threw, the class of what it threw with its message.
+         * Creates the exception.
          *
-         * @param message a full sentence with the way out
+         * @param message the problem and the remedy; if the function threw, the exception's class and message
          */
         public QueryFailed(String message) {
             super(message);
@@ -151,30 +155,30 @@ public abstract sealed class NotAppliedException extends MurmurationException {
     }
 
     /**
-     * The machine has no fold or answer for the class of the command or query, here or on the leader, or it cannot be
-     * encoded, or a command could not be decoded again.
+     * The command or query cannot be processed. Either the state machine, on this node or on the leader, has no
+     * function for its class, or it cannot be encoded, or the encoded command cannot be decoded.
      */
     public static final class Unsupported extends NotAppliedException {
         private static final long serialVersionUID = 1L;
 
         /**
-         * Says which class and what is missing.
+         * Creates the exception.
          *
-         * @param message a full sentence with the way out
+         * @param message the class, the problem and the remedy
          */
         public Unsupported(String message) {
             super(message);
         }
     }
 
-    /** The group, or the node, is being stopped. */
+    /** The group or the node is stopping or has stopped, or the group was deleted. */
     public static final class Closed extends NotAppliedException {
         private static final long serialVersionUID = 1L;
 
         /**
-         * Says what is being stopped.
+         * Creates the exception.
          *
-         * @param message a full sentence
+         * @param message what is stopping
          */
         public Closed(String message) {
             super(message);

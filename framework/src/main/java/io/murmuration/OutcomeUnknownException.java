@@ -1,9 +1,12 @@
 package io.murmuration;
 
 /**
- * A copy of the command left this node, and its outcome was not heard of within the deadline: it may have taken effect,
- * or may still do so. Read the state to find out, or ask again with something in the command by which the fold knows it
- * again (a payment id, say). The framework never guesses.
+ * The command was sent, but no definite answer arrived before the timeout. It may have taken effect, or may still do
+ * so.
+ *
+ * <p>Sending it again can apply it twice, unless the command is idempotent: for example, it carries a request id that
+ * the fold recognizes. You can also read the state to look for the command's effect, but an effect that is missing may
+ * still appear later.
  *
  * @since 0.1.0
  */
@@ -11,25 +14,28 @@ public sealed class OutcomeUnknownException extends MurmurationException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Says what is known.
+     * Creates the exception.
      *
-     * @param message a full sentence with the way out
+     * @param message what is known about the command, and the remedy
      */
     public OutcomeUnknownException(String message) {
         super(message);
     }
 
-    /** The command surely took effect, but its reply could not be encoded, so nobody can tell what the reply was. */
+    /**
+     * The command took effect, but its reply was null, too large or not encodable. Do not retry; read the state for the
+     * result.
+     */
     public static final class ReplyLost extends OutcomeUnknownException {
         private static final long serialVersionUID = 1L;
 
         private final long index;
 
         /**
-         * Says where it took effect and why the reply is lost.
+         * Creates the exception.
          *
-         * @param message a full sentence
-         * @param index where the command took effect
+         * @param message where the command took effect, and why the reply was lost
+         * @param index the log index of the command
          */
         public ReplyLost(String message, long index) {
             super(message);
@@ -37,7 +43,7 @@ public sealed class OutcomeUnknownException extends MurmurationException {
         }
 
         /**
-         * Where the command took effect.
+         * Returns the log index at which the command took effect.
          *
          * @return the index of the entry
          */

@@ -8,171 +8,183 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * One group's member on this node, and the way to ask the group. Beyond what every {@link GroupClient} can, it reads
- * this node's state with any function, and tells how the group is. Thread-safe. Stages are completed on threads of
- * Murmuration: what is attached to them without {@code Async} should be quick. If it blocks, other stages are completed
- * later, and nothing else waits.
+ * A group's member on this node. In addition to the commands and queries of a {@link GroupClient}, it offers reads with
+ * arbitrary functions, streams, administration and diagnostics. Thread-safe.
+ *
+ * <p>The returned stages complete on Murmuration's threads, so callbacks attached without an {@code Async} method
+ * should be fast. A callback that blocks delays the completion of other stages, but does not stall the group.
  *
  * @param <S> the type of the state
  * @since 0.1.0
  */
 public interface Replica<S> extends GroupClient {
     /**
-     * Reads the state linearizably: what it returns reflects every command that was acknowledged anywhere before this
-     * call (thesis 6.4). Served by this node; nothing is written to the log.
+     * Reads the state linearizably, with {@code murmuration.ask-timeout} as the timeout. The result reflects every
+     * command that was acknowledged on any node before this call (thesis 6.4). The function runs on this node, and
+     * nothing is written to the log.
      *
-     * @param query a pure function of the state; runs on the Machine's thread, so it must be quick and must not block
-     * @param <T> the type of what is read
-     * @return what the function returns, within {@code murmuration.ask-timeout}; fails with
-     *     {@link NotAppliedException.NoLeader} if no leader could confirm it, or this node did not get as far in time,
-     *     with {@link NotAppliedException.Closed} if the replica does not run on this node by then, with
-     *     {@link NotAppliedException.Overloaded} if too many reads wait, or with what the function threw
+     * @param query a pure function of the state; it runs on the thread that applies commands, so it must be fast and
+     *     must not block
+     * @param <T> the type of the result
+     * @return the function's result. Fails with {@link NotAppliedException.NoLeader} if no leader confirmed the read or
+     *     this node did not catch up in time, with {@link NotAppliedException.Closed} if the replica is not running on
+     *     this node by then, with {@link NotAppliedException.Overloaded} if too many reads are pending, or with the
+     *     exception that the function threw
      */
     <T> CompletionStage<T> read(Function<? super S, ? extends T> query);
 
     /**
-     * As {@link #read}, with a deadline of its own, and telling the index that was read at.
+     * Reads the state like {@link #read}, with the given timeout, and also returns the log index of the read.
      *
      * @param query a pure function of the state
-     * @param timeout how long to try; positive
-     * @param <T> the type of what is read
-     * @return what the function returns with the index that it reflects, or the failure
+     * @param timeout how long to keep trying; must be positive
+     * @param <T> the type of the result
+     * @return the function's result and the index that it reflects; fails as described for {@link #read}
      */
     <T> CompletionStage<Indexed<T>> readIndexed(Function<? super S, ? extends T> query, Duration timeout);
 
     /**
-     * Reads this node's state as it is now, possibly behind: it may lack commands that were acknowledged.
+     * Reads this node's current state without contacting another node. The state may be stale: it can lack commands
+     * that were already acknowledged.
      *
-     * @param query a pure function of the state; runs on the Machine's thread
-     * @param <T> the type of what is read
-     * @return what the function returns with the index that it reflects; fails with {@link NotAppliedException.Closed}
-     *     if the replica does not run on this node, or does not come to it within {@code murmuration.ask-timeout}
+     * @param query a pure function of the state; it runs on the thread that applies commands
+     * @param <T> the type of the result
+     * @return the function's result and the index that it reflects. Fails with {@link NotAppliedException.Closed} if
+     *     the replica is not running on this node, or does not run the function within {@code murmuration.ask-timeout}
      */
     <T> CompletionStage<Indexed<T>> readLocal(Function<? super S, ? extends T> query);
 
     /**
-     * Watches what this node applies from now on: as {@link #watch(long)}, beginning with the next command that this
-     * node applies after the stream is run, so that a command asked right behind that is seen. A node that was started
-     * just now folds again what its log holds behind the last snapshot, so that these commands come first.
+     * Streams commands like {@link #watch(long)}, starting with the next one that this node applies after the stream is
+     * materialized. A command submitted right after materialization is included. On a node that has just started, the
+     * stream begins with the commands that are replayed from the log after the last snapshot.
      *
-     * @return the stream; it can be run any number of times
+     * @return a source that can be materialized any number of times
      */
     Source<Changed, NotUsed> watch();
 
     /**
-     * Watches what this node applies: every command that was carried out or rejected by its fold, in the order of the
-     * log, each once, none missing in between. A command that was retried is there once; entries that are no commands
-     * are not there, so that some indices are passed over. What comes is committed: no other node ever applies
-     * something else at that index. A replica that starts anew in its place does not end the stream.
+     * Streams the commands that this node applies, including those that the fold rejects. Each appears exactly once, in
+     * log order, and none is skipped. Indices are not consecutive, because internal entries and deduplicated retries
+     * are omitted. Every element is committed, so all nodes apply the same command at that index. The stream survives a
+     * restart of the replica inside the process.
      *
-     * <p>Nothing is buffered for a watcher: it asks for what follows when its stream wants more. This node remembers
-     * commands and replies up to {@code murmuration.watch-bytes-max}, as objects: they are handed out as they were
-     * folded, so they must be immutable. After a restart it remembers what it folds again, which is what lies behind
-     * its last snapshot. For many readers of the same commands, run one watch into a {@code BroadcastHub}.
+     * <p>The replica buffers nothing for an individual stream, which pulls elements on demand from a shared history of
+     * up to {@code murmuration.watch-bytes-max}. Treat the commands and replies as immutable. After a process restart,
+     * the history begins after the last snapshot. For many consumers of the same commands, run one stream into a
+     * {@code BroadcastHub}.
      *
-     * <p>The stream never completes. It fails with {@link WatchException.Compacted} if this node does not remember what
-     * is at {@code fromIndex}, with {@link WatchException.SlowSubscriber} if the watcher has fallen behind what is
-     * remembered, and with {@link WatchException.Closed} when the group is stopped on this node.
+     * <p>The stream never completes. It fails with {@link WatchException.Compacted} if {@code fromIndex} is older than
+     * the history, with {@link WatchException.SlowSubscriber} if the consumer falls behind the history, and with
+     * {@link WatchException.Closed} when the group is stopped on this node.
      *
-     * <p>To begin with a state, read it, and go on behind it: {@code readIndexed}, then {@code watch(index + 1)}. The
-     * state at each index is had by folding along: see {@link Changed}.
+     * <p>To start from a state, call {@link #readIndexed} and then {@code watch(index + 1)}. {@link Changed} shows how
+     * to derive the state at each later index.
      *
-     * @param fromIndex the first index that is wanted, at least 1; one that was not reached yet is waited for
-     * @return the stream; it can be run any number of times
+     * @param fromIndex the first index to emit, at least 1; if the log has not reached it yet, the stream waits
+     * @return a source that can be materialized any number of times
      * @throws IllegalArgumentException if the index is below 1
      * @throws IllegalStateException if {@code murmuration.watch-bytes-max} is 0
      */
     Source<Changed, NotUsed> watch(long fromIndex);
 
     /**
-     * Watches this node's state: the one that is there first, then, whenever the stream wants more and another command
-     * was folded, the newest. What a slow reader misses is skipped, so that this never fails for slowness. The states
-     * are this node's own, possibly behind, and their indices rise; but one that another member's has replaced, as
-     * after {@link #reseed}, is followed by that, also at the same index. While there is none, nothing comes.
+     * Streams this node's state: first the current one, then the latest one whenever there is demand and another
+     * command has been applied. A slow consumer skips intermediate states and never causes a failure.
      *
-     * @return the stream; fails with {@link WatchException.Closed} when the group is stopped on this node
+     * <p>The states are local and may be stale. Their indices increase, with one exception: a state that is replaced by
+     * another member's, as after {@link #reseed}, is followed by the replacement even at the same index. Nothing is
+     * emitted while the replica has no state.
+     *
+     * @return a source that fails with {@link WatchException.Closed} when the group is stopped on this node
      */
     Source<Indexed<S>, NotUsed> watchStates();
 
     /**
-     * Watches who leads and who belongs to the group, as far as this node knows: the current value first, then,
-     * whenever the stream wants more and something has changed, the newest. Nothing comes before this node's replica
-     * knows the members. While the replica does not run, the leader is null.
+     * Streams the group's leader and members as known to this node: first the current value, then the latest one
+     * whenever there is demand and something has changed. Nothing is emitted until the replica knows the members. While
+     * the replica is not running, the leader is null.
      *
-     * @return the stream; fails with {@link WatchException.Closed} when the group is stopped on this node
+     * @return a source that fails with {@link WatchException.Closed} when the group is stopped on this node
      */
     Source<GroupChange, NotUsed> watchGroup();
 
     /**
-     * Asks for a snapshot of this node's state, for example before a planned restart: it is taken between two entries,
-     * and encoded and written beside them. It is there when {@link Status#snapshot} has reached what was applied.
-     * Nothing happens if nothing was applied since the last one, or while the replica does not run. Snapshots are taken
-     * by themselves each {@code murmuration.snapshot-every-bytes}.
+     * Requests a snapshot of this node's state, for example before a planned restart. The state is captured between two
+     * entries, and is encoded and written in the background. The snapshot is complete when {@link Status#snapshot}
+     * reaches the index that was applied at the time of the call.
+     *
+     * <p>The call has no effect if nothing was applied since the last snapshot, or while the replica is not running.
+     * Snapshots are also taken automatically, every {@code murmuration.snapshot-every-bytes}.
      */
     void requestSnapshot();
 
     /**
-     * Takes another member's state instead of this node's (its log, its vote and its place in the group stay): for a
-     * replica that has stopped because it folded otherwise than the majority, once the cause is mended. Until the other
-     * state is installed this node serves no reads, and its own snapshots stay on disk; if the process ends before, ask
-     * again. One node at a time: somebody must have the right state, and in a group of one nobody has, so that the
-     * replica would wait for ever. A replica that is down because its journal is damaged, or contradicts itself, stays
-     * down.
+     * Replaces this node's state with another member's. The replica keeps its log, its vote and its membership. Use
+     * this for a replica that has stopped because its state diverged from the majority, after fixing the cause.
+     *
+     * <p>Until the new state is installed, this node serves no reads and its own snapshots stay on disk. If the process
+     * exits before then, call this method again.
+     *
+     * <p>Reseed one node at a time, because another member must have the correct state. In a group of one, the replica
+     * would wait forever. A replica that is down because its journal is corrupt or inconsistent stays down.
      */
     void reseed();
 
     /**
-     * Adds, removes, sets and replaces members, on any node that has a replica, whoever leads.
+     * Returns the API for adding, removing and replacing members. It works on any replica, whichever node leads.
      *
-     * @return the way to do so
+     * @return the group's membership API
      */
     Membership members();
 
     /**
-     * Hands leadership over (thesis 3.10): the leader brings the node's log level with its own, holding back new
-     * commands meanwhile, and has it stand for election at once. Takes about two round trips; nothing is lost.
+     * Transfers leadership to a voter (thesis 3.10). The leader holds back new commands, brings the target's log up to
+     * date, and tells it to start an election at once. This takes about two round trips and loses no commands.
      *
-     * @param node the name of a voter; if it leads already, nothing happens
-     * @param timeout how long to try; positive
-     * @return the members in force, once the node leads; fails with a {@link DeclinedException} if it does not vote, is
-     *     not well, or did not take over, with {@link NotAppliedException.NoLeader} if the order was never said to
-     *     anybody, and with an {@link OutcomeUnknownException} if that is not known by the deadline
+     * @param node the name of a voter; if it is already the leader, nothing happens
+     * @param timeout how long to keep trying; must be positive
+     * @return the current configuration, once the node leads. Fails with a {@link DeclinedException} if the node is not
+     *     a voter, is unhealthy or did not take over, with {@link NotAppliedException.NoLeader} if the request was
+     *     never sent, and with an {@link OutcomeUnknownException} if there is no result before the timeout
      */
     CompletionStage<MembersView> transferLeadership(String node, Duration timeout);
 
     /**
-     * As {@link #transferLeadership(String, Duration)}, within {@code murmuration.ask-timeout}.
+     * Transfers leadership like {@link #transferLeadership(String, Duration)}, with {@code murmuration.ask-timeout} as
+     * the timeout.
      *
      * @param node the name of a voter
-     * @return the members in force, once the node leads
+     * @return the current configuration, once the node leads
      */
     CompletionStage<MembersView> transferLeadership(String node);
 
     /**
-     * How this node sees the group. Answers also while there is no leader, and while the replica does not run.
+     * Returns this node's view of the group. It also works while there is no leader or the replica is not running.
      *
      * @return the status, within two seconds
      */
     CompletionStage<Status> status();
 
     /**
-     * Why there is no leader, why a command is not committed, why a member does not catch up: in words, from what this
-     * node's actors know at this moment. Each node sees only part of it, and the leader most: ask it, or all. Answers
-     * also while there is no leader, while the replica does not run, and while its disk or fold hangs.
+     * Diagnoses the group from this node's current knowledge: for example, why there is no leader, why a command is not
+     * committed, or why a member is not catching up. Each node has a partial view and the leader has the most complete
+     * one, so call this on the leader or on all nodes. It also works while there is no leader, the replica is not
+     * running, or its disk or fold has stalled.
      *
-     * @return what is wrong, within two seconds; no finding if nothing is
+     * @return the diagnosis, within two seconds; it has no findings if the group is healthy
      */
     CompletionStage<Explanation> explain();
 
     /**
-     * Deletes the group on all its members, with all its data. The deletion is committed through the log. Each member
-     * then stops its replica, erases it and keeps a tombstone; a member that was away does so when it returns. After
-     * that {@link Murmuration#start} returns a replica that stops at once, and only {@link Murmuration#create} uses the
-     * name again.
+     * Deletes the group and its data on all members. The deletion is committed through the log. Each member then stops
+     * its replica, erases it and keeps a tombstone; a member that is down does so when it returns. Afterwards
+     * {@link Murmuration#start} returns a replica that stops at once, and only {@link Murmuration#create} can reuse the
+     * name.
      *
      * @param timeout how long to wait for the commit
-     * @return completed when this node's data is gone. Fails as a {@linkplain #members() membership change} does, with
-     *     a {@link DeclinedException} before feature level 2 is active
+     * @return a stage that completes when this node's data is erased. It fails like a {@linkplain #members() membership
+     *     change}, and with a {@link DeclinedException} until feature level 2 is active
      */
     default CompletionStage<Void> deleteGroup(Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot delete its group.");

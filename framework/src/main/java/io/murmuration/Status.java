@@ -5,33 +5,33 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one replica sees the world at one moment. Nodes may disagree: each sees only part of the truth.
+ * One replica's view of its group at one moment. Each node has a partial view, so nodes may disagree.
  *
  * @param group the group's name
  * @param groupId the group's random id, or empty if this node does not know it yet
  * @param node this node's name
- * @param role {@code leader}, {@code follower}, {@code candidate}, {@code pre-candidate}, "learner" (it does not vote:
- *     it is on its way to be a member, or was removed), or what the replica is doing while it takes no part:
- *     {@code recovering}, {@code founding}, {@code waiting} (the group exists, but does not know this disk: the disk
- *     was lost, or the node was not added yet), {@code stopped}, {@code stalled} (it runs, but does not say how it is),
- *     {@code forked} (members hold different histories), {@code duplicate} (its group was bootstrapped by mistake)
+ * @param role {@code leader}, {@code follower}, {@code candidate}, {@code pre-candidate} or {@code learner} (a
+ *     non-voter that is being added or was removed). A replica that is not participating reports {@code recovering},
+ *     {@code founding} (bootstrapping), {@code waiting} (the group exists, but this node lost its disk or has not been
+ *     added yet), {@code stopped}, {@code stalled} (running, but not reporting its status), {@code forked} (members
+ *     have conflicting histories) or {@code duplicate} (its group was bootstrapped by mistake)
  * @param term the current term
- * @param leader the node that leads as far as this node knows, or null
+ * @param leader the leader known to this node, or null
  * @param last the index of the last entry in this node's log
  * @param durable the last index that is durable on this node
- * @param commit the commit index as this node knows it
- * @param applied the last index that this node's machine has applied
+ * @param commit the commit index known to this node
+ * @param applied the last index that this node has applied
  * @param snapshot the last index that this node's newest snapshot includes; 0 if it has none
- * @param logBytes the size of this node's log in memory
- * @param members the names of the voting members, those of the old configuration included while they change
- * @param outgoing while the voters change: the names of all voters of the old configuration, else empty
- * @param learners the names of those who receive the log and do not vote
- * @param change on the leader: which change of members is under way and what it waits for, as a sentence; null if none
- *     is, and on all other nodes
- * @param matched on the leader: the index up to which each other member is known to hold the log; else empty
- * @param why why there is no leader, or why the replica does not take part or is not counted, as a sentence; null when
- *     all is well
- * @param featureLevel the feature level that is active in this node's log; 0 while the replica does not run
+ * @param logBytes the size of this node's log in memory, in bytes
+ * @param members the names of the voters; during a change, including those of the old configuration
+ * @param outgoing during a change of voters, the names of all voters of the old configuration; otherwise empty
+ * @param learners the names of the members that receive the log but do not vote
+ * @param change on the leader, a sentence that describes the membership change in progress and what it is waiting for;
+ *     null if there is none, and on other nodes
+ * @param matched on the leader, the highest index known to be replicated on each other member; empty on other nodes
+ * @param why a sentence that explains why there is no leader, or why this replica is not participating or does not
+ *     count toward the quorum; null if it is healthy
+ * @param featureLevel the feature level that is active in this node's log; 0 while the replica is not running
  * @since 0.1.0
  */
 public record Status(
@@ -63,7 +63,7 @@ public record Status(
     }
 
     /**
-     * A status at feature level 0.
+     * Creates a status at feature level 0.
      *
      * @param group see {@link #group()}
      * @param groupId see {@link #groupId()}

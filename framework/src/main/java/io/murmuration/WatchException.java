@@ -1,8 +1,8 @@
 package io.murmuration;
 
 /**
- * A stream of {@link Replica#watch} has ended. Up to here nothing was missing; what comes next cannot be had from this
- * node. It says nothing of any command.
+ * A stream from {@link Replica#watch} has failed because this node cannot deliver the next element. No earlier element
+ * was lost. The failure implies nothing about the outcome of any command.
  *
  * @since 0.1.0
  */
@@ -14,9 +14,8 @@ public abstract sealed class WatchException extends MurmurationException {
     }
 
     /**
-     * This node does not hold what is at the index that was to come next: it lies in front of what is remembered, or
-     * this node took over the state of a snapshot instead of folding it. Read the state, and watch from the index
-     * behind it.
+     * This node does not have the stream's next index. Either the index is older than the retained history, or the node
+     * installed a snapshot instead of applying that entry. Read the state, and watch from the index after it.
      *
      * @since 0.1.0
      */
@@ -27,11 +26,11 @@ public abstract sealed class WatchException extends MurmurationException {
         private final long oldest;
 
         /**
-         * Says what is missing.
+         * Creates the exception.
          *
-         * @param message a full sentence with the way out
-         * @param next the index that was to come next
-         * @param oldest the first index that can be watched
+         * @param message the missing index and the remedy
+         * @param next the stream's next index
+         * @param oldest the lowest index that can be watched
          */
         public Compacted(String message, long next, long oldest) {
             super(message);
@@ -40,18 +39,18 @@ public abstract sealed class WatchException extends MurmurationException {
         }
 
         /**
-         * The index that was to come next.
+         * Returns the stream's next index.
          *
-         * @return the first index that the stream lacks
+         * @return the first index that was not delivered
          */
         public long next() {
             return next;
         }
 
         /**
-         * From where on this node remembers everything.
+         * Returns the start of this node's retained history.
          *
-         * @return the least index that could be watched when this was said
+         * @return the lowest index that could be watched at the time of the failure
          */
         public long oldest() {
             return oldest;
@@ -59,9 +58,9 @@ public abstract sealed class WatchException extends MurmurationException {
     }
 
     /**
-     * The watcher took up commands more slowly than they were applied, and what was to come next is not remembered any
-     * more. Read the state, and watch from the index behind it; raise {@code murmuration.watch-bytes-max} if it happens
-     * to watchers that are quick enough on average.
+     * The consumer was slower than the group, and its next index is no longer in the retained history. Read the state,
+     * and watch from the index after it. If this happens to consumers that keep up on average, raise
+     * {@code murmuration.watch-bytes-max}.
      *
      * @since 0.1.0
      */
@@ -72,11 +71,11 @@ public abstract sealed class WatchException extends MurmurationException {
         private final long oldest;
 
         /**
-         * Says what is missing.
+         * Creates the exception.
          *
-         * @param message a full sentence with the way out
-         * @param next the index that was to come next
-         * @param oldest the first index that can be watched
+         * @param message the missing index and the remedy
+         * @param next the stream's next index
+         * @param oldest the lowest index that can be watched
          */
         public SlowSubscriber(String message, long next, long oldest) {
             super(message);
@@ -85,18 +84,19 @@ public abstract sealed class WatchException extends MurmurationException {
         }
 
         /**
-         * The index that was to come next: all in front of it were delivered. Another node may still remember it.
+         * Returns the stream's next index. All earlier commands were delivered, and another node may still retain this
+         * one.
          *
-         * @return where to resume
+         * @return the index at which to resume
          */
         public long next() {
             return next;
         }
 
         /**
-         * From where on this node remembers everything.
+         * Returns the start of this node's retained history.
          *
-         * @return the least index that could be watched when this was said
+         * @return the lowest index that could be watched at the time of the failure
          */
         public long oldest() {
             return oldest;
@@ -104,7 +104,7 @@ public abstract sealed class WatchException extends MurmurationException {
     }
 
     /**
-     * The group is being stopped on this node, or its replica stays down.
+     * The group is stopping on this node, or its replica is permanently down.
      *
      * @since 0.1.0
      */
@@ -112,9 +112,9 @@ public abstract sealed class WatchException extends MurmurationException {
         private static final long serialVersionUID = 1L;
 
         /**
-         * Says what is being stopped.
+         * Creates the exception.
          *
-         * @param message a full sentence
+         * @param message what is stopping
          */
         public Closed(String message) {
             super(message);

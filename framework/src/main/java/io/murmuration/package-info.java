@@ -1,5 +1,6 @@
 /**
- * What a user calls: start a group, ask, read, look at its status, and the errors that tell the truth about an outcome.
+ * The API for starting groups, sending commands, reading state, changing members and inspecting status. Start with
+ * {@link io.murmuration.Murmuration}.
  */
 @NullMarked
 package io.murmuration;

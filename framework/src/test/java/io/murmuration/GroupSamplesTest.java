@@ -137,9 +137,9 @@ final class GroupSamplesTest {
         join(counter.ask(new Add(5), PATIENCE));
 
         // sample reads begins
-        CompletionStage<Long> now = counter.read(count -> count); // reflects all that was acknowledged before
-        CompletionStage<Indexed<Long>> at = counter.readIndexed(count -> count, Duration.ofSeconds(10)); // and where
-        CompletionStage<Indexed<Long>> here = counter.readLocal(count -> count); // what this node has, maybe behind
+        CompletionStage<Long> now = counter.read(count -> count); // linearizable
+        CompletionStage<Indexed<Long>> at = counter.readIndexed(count -> count, Duration.ofSeconds(10)); // indexed
+        CompletionStage<Indexed<Long>> here = counter.readLocal(count -> count); // local, possibly stale
         // sample reads ends
 
         assertThat(join(now)).isEqualTo(5);

@@ -4,11 +4,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a fold says to a command: the next state, and either a reply or the reason why not. Where neither is there the
- * fold replied null: the command has taken effect, and its asker is told that the reply is lost.
+ * The result of a fold: the next state, and either a reply or the reason for a rejection. If it has neither, the fold
+ * replied null: the command takes effect, and the caller is told that the reply was lost.
  *
- * @param state the state from now on
- * @param reply the reply, or null if the command was rejected, or the fold replied null
+ * @param state the next state
+ * @param reply the reply, or null if the command was rejected or the fold replied null
  * @param reason why the command was rejected, or null if it was not
  * @param <S> the type of the state
  * @param <R> the type of the reply
@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record Applied<S, R>(
         S state, @Nullable R reply, @Nullable String reason) {
-    /** Checks that there is a state, and not both a reply and a reason. */
+    /**
+     * Validates the result.
+     *
+     * @throws NullPointerException if the state is null
+     * @throws IllegalArgumentException if there is both a reply and a reason
+     */
     public Applied {
         Objects.requireNonNull(state, "A fold returned no state; return the state it was given if nothing changes.");
         if (reply != null && reason != null) {
@@ -25,10 +30,10 @@ public record Applied<S, R>(
     }
 
     /**
-     * The command was carried out.
+     * Creates the result of a successful command.
      *
      * @param state the next state
-     * @param reply the reply; with null the command takes effect all the same, and its asker is told
+     * @param reply the reply; if it is null, the command still takes effect, and the caller gets
      *     {@link io.murmuration.OutcomeUnknownException.ReplyLost}
      * @param <S> the type of the state
      * @param <R> the type of the reply
@@ -39,12 +44,12 @@ public record Applied<S, R>(
     }
 
     /**
-     * The command is refused by the rules of the user's own domain. The asker receives
-     * {@link io.murmuration.NotAppliedException.Rejected} with these words. The state that is given is kept, so a fold
-     * that remembers what it refused may do so.
+     * Creates the result of a command that your business rules reject. The caller gets
+     * {@link io.murmuration.NotAppliedException.Rejected} with the reason. The given state is kept, so a fold can
+     * record its rejections.
      *
-     * @param state the next state, usually the state that the fold was given
-     * @param reason why, in words for the asker
+     * @param state the next state, usually the one that the fold received
+     * @param reason the reason to report to the caller
      * @param <S> the type of the state
      * @param <R> the type of the reply
      * @return the state and the reason

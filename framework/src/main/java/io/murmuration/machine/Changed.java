@@ -3,18 +3,19 @@ package io.murmuration.machine;
 import java.util.Objects;
 
 /**
- * A command that was folded, and what came of it: the same on every node. The state is not part of it. A history of
- * states would keep each of them in memory, however many the user's own copies are; who wants the state at each index
- * folds the commands again, from a state and the index it was read at: {@code machine.apply(state, changed.command(),
- * changed.meta()).state()} is what every node had there.
+ * An applied command and its outcome, which are the same on every node.
  *
- * @param meta what the fold was told of the entry: its index, its term, the log's time
- * @param command the command, the very object that was folded here
- * @param outcome what the fold said to it
+ * <p>It does not include the state, because retaining every state would take unbounded memory. To derive the state at
+ * each index, start from a state with a known index and apply the later commands: {@code machine.apply(state,
+ * changed.command(), changed.meta()).state()} is the state that every node had at that index.
+ *
+ * @param meta the entry's index, term and log time, as passed to the fold
+ * @param command the command
+ * @param outcome the fold's result
  * @since 0.1.0
  */
 public record Changed(Meta meta, Command<?> command, Outcome outcome) {
-    /** Checks that nothing is missing. */
+    /** Rejects null components. */
     public Changed {
         Objects.requireNonNull(meta);
         Objects.requireNonNull(command);
@@ -22,55 +23,55 @@ public record Changed(Meta meta, Command<?> command, Outcome outcome) {
     }
 
     /**
-     * Where in the log the command stands.
+     * Returns the command's log index.
      *
-     * @return the index of its entry; later changes have higher ones, though not always the next one
+     * @return the index; later commands have higher indices, which are not always consecutive
      */
     public long index() {
         return meta.index();
     }
 
     /**
-     * What a fold said.
+     * The result of a fold.
      *
      * @since 0.1.0
      */
     public sealed interface Outcome {}
 
     /**
-     * The command was carried out.
+     * The command was applied and produced a reply.
      *
-     * @param reply the reply, the very object that the fold returned here; of the type that the command promises
+     * @param reply the fold's reply, of the type that the command declares
      * @since 0.1.0
      */
     public record Replied(Object reply) implements Outcome {
-        /** Checks that there is a reply. */
+        /** Rejects a null reply. */
         public Replied {
             Objects.requireNonNull(reply);
         }
     }
 
     /**
-     * The fold said no ({@link Applied#rejected}). The state may have changed all the same.
+     * The fold rejected the command with {@link Applied#rejected}. The state may still have changed.
      *
-     * @param reason the fold's own words
+     * @param reason the reason that the fold gave
      * @since 0.1.0
      */
     public record Rejected(String reason) implements Outcome {
-        /** Checks that there is a reason. */
+        /** Rejects a null reason. */
         public Rejected {
             Objects.requireNonNull(reason);
         }
     }
 
     /**
-     * The command was carried out, but its reply is too large, or no serializer takes it, so that nobody can have it.
+     * The command took effect, but its reply is unavailable because it is too large or cannot be encoded.
      *
-     * @param why a sentence
+     * @param why a sentence that gives the cause
      * @since 0.1.0
      */
     public record ReplyLost(String why) implements Outcome {
-        /** Checks that there is a reason. */
+        /** Rejects a null cause. */
         public ReplyLost {
             Objects.requireNonNull(why);
         }

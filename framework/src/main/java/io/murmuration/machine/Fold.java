@@ -1,11 +1,12 @@
 package io.murmuration.machine;
 
 /**
- * Carries out one type of command. It is called on the Machine's thread, one command after the other, on every node and
- * again at every replay; so it must be pure: the same state, command and meta give the same result, the given state is
- * not changed, and no clock, randomness, I/O or iteration order of hash collections takes part. A fold that throws
- * stops the replica with the command's index and class; the entry is never skipped. To say no, return
- * {@link Applied#rejected}.
+ * Applies one type of command to the state. Folds run one at a time, on every replica and again at every replay, so
+ * they must be pure. The same state, command and meta must give the same result, and the given state must not be
+ * modified. Do not depend on clocks, random numbers, I/O or the iteration order of hash collections.
+ *
+ * <p>A fold that throws stops the replica, which reports the command's index and class; a committed entry is never
+ * skipped. To refuse a command, return {@link Applied#rejected}.
  *
  * @param <S> the type of the state, an immutable value
  * @param <C> the type of the command
@@ -15,12 +16,12 @@ package io.murmuration.machine;
 @FunctionalInterface
 public interface Fold<S, C, R> {
     /**
-     * Folds a command into the state.
+     * Applies a command.
      *
-     * @param state the state so far
+     * @param state the current state
      * @param command the command
-     * @param meta what is known of the entry
-     * @return the next state with the reply, or with the reason of a rejection
+     * @param meta the entry's index, term and time
+     * @return the next state, with a reply or the reason for a rejection
      */
     Applied<S, R> apply(S state, C command, Meta meta);
 }

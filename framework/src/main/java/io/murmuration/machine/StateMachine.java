@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * An initial state, a fold for each type of command and an answer for each type of query: the whole of a replicated
- * service. A value; it holds no state of its own and knows nothing of replication, so that it is tested as plain Java.
+ * Defines a replicated service: an initial state, a fold for each command type and a function for each query type. It
+ * is immutable and independent of replication, so it can be tested as plain Java.
  *
  * <pre>{@code
  * StateMachine.startingFrom(0L)
@@ -39,18 +39,18 @@ public final class StateMachine<S> {
     }
 
     /**
-     * Begins a machine.
+     * Starts building a state machine.
      *
      * @param initial the state before the first command
      * @param <S> the type of the state
-     * @return a builder that wants a fold for each type of command
+     * @return a builder on which to register a fold for each command type
      */
     public static <S> Builder<S> startingFrom(S initial) {
-        return new Builder<>(Objects.requireNonNull(initial, "A machine starts from a state, not from null."));
+        return new Builder<>(Objects.requireNonNull(initial, "The initial state must not be null."));
     }
 
     /**
-     * The state before the first command.
+     * Returns the state before the first command.
      *
      * @return the initial state
      */
@@ -59,30 +59,30 @@ public final class StateMachine<S> {
     }
 
     /**
-     * The types of command that have a fold.
+     * Returns the command types that have a fold.
      *
-     * @return the classes, in the order in which they were named
+     * @return the classes, in registration order
      */
     public Collection<Class<?>> commands() {
         return folds.keySet();
     }
 
     /**
-     * The types of query that have an answer.
+     * Returns the query types that have a function.
      *
-     * @return the classes, in the order in which they were named
+     * @return the classes, in registration order
      */
     public Collection<Class<?>> queries() {
         return answers.keySet();
     }
 
     /**
-     * Answers one query.
+     * Answers a query from the given state.
      *
-     * @param state a state
+     * @param state the state to query
      * @param query the query
-     * @return what the function for the query's class says
-     * @throws IllegalArgumentException if no function was given for that class
+     * @return the result of the function registered for the query's class
+     * @throws IllegalArgumentException if no function is registered for that class
      */
     public Object answer(S state, Query<?> query) {
         Class<?> type = typeOf(query);
@@ -96,13 +96,13 @@ public final class StateMachine<S> {
     }
 
     /**
-     * Folds one command.
+     * Applies a command to the given state.
      *
-     * @param state the state so far
+     * @param state the current state
      * @param command the command
-     * @param meta what is known of the entry
-     * @return what the fold for the command's class says
-     * @throws IllegalArgumentException if no fold was given for that class
+     * @param meta the entry's index, term and time
+     * @return the result of the fold registered for the command's class
+     * @throws IllegalArgumentException if no fold is registered for that class
      */
     public Applied<S, ?> apply(S state, Command<?> command, Meta meta) {
         Class<?> type = typeOf(command);
@@ -114,25 +114,26 @@ public final class StateMachine<S> {
                 fold.apply(state, command, meta), () -> "The fold for " + name(type) + " returned null.");
     }
 
-    /** Sees each command that a machine folds. */
+    /** A listener for the commands that a state machine applies. */
     @FunctionalInterface
     public interface Observer {
         /**
-         * A command was folded.
+         * Called after a command was applied.
          *
          * @param command the command
-         * @param meta what was known of the entry
-         * @param before the state that the fold was given
-         * @param result what the fold returned
+         * @param meta the entry's metadata
+         * @param before the state that the fold received
+         * @param result the fold's result
          */
         void folded(Command<?> command, Meta meta, Object before, Applied<?, ?> result);
     }
 
     /**
-     * The same machine, observed: for tests and tools that compare what replicas do. A fold that throws is not seen.
+     * Returns a copy of this state machine that reports each applied command, for tests and tools that compare
+     * replicas. A fold that throws is not reported.
      *
-     * @param observer is called on the folding thread after each fold; what it throws is the fold's failure
-     * @return a machine of the same commands and folds
+     * @param observer called after each fold, on the same thread; an exception from it counts as a failure of the fold
+     * @return a state machine with the same folds and query functions
      */
     public StateMachine<S> observed(Observer observer) {
         Map<Class<?>, Fold<S, Object, Object>> seen = new LinkedHashMap<>();
@@ -146,7 +147,7 @@ public final class StateMachine<S> {
         return new StateMachine<>(initial, seen, answers);
     }
 
-    /** A constant of an enum may have a body, and then a class of its own. */
+    /** An enum constant with a body has its own class. */
     private static Class<?> typeOf(Object asked) {
         return asked instanceof Enum<?> constant ? constant.getDeclaringClass() : asked.getClass();
     }
@@ -165,7 +166,7 @@ public final class StateMachine<S> {
     }
 
     /**
-     * Collects the folds of a machine.
+     * Builds a state machine from folds and query functions. Not thread-safe.
      *
      * @param <S> the type of the state
      * @since 0.1.0
@@ -180,12 +181,13 @@ public final class StateMachine<S> {
         }
 
         /**
-         * A fold whose reply is the new state.
+         * Registers a fold whose reply is the new state.
          *
-         * @param type the class of the command, not a supertype of it
-         * @param fold the next state from state and command
-         * @param <C> the type of the command, which promises the state as its reply
+         * @param type the command's concrete class
+         * @param fold computes the next state from the state and the command
+         * @param <C> the type of the command, which must declare the state as its reply type
          * @return this builder
+         * @throws IllegalArgumentException if the class already has a fold, or is abstract
          */
         public <C extends Command<S>> Builder<S> fold(Class<C> type, BiFunction<S, C, S> fold) {
             return on(type, (state, command, meta) -> {
@@ -196,16 +198,16 @@ public final class StateMachine<S> {
         }
 
         /**
-         * A fold that replies or rejects.
+         * Registers a fold that returns its own reply or rejects the command.
          *
-         * @param type the class of the command, not a supertype of it
-         * @param fold the fold; javac checks that it replies what the command promises
+         * @param type the command's concrete class
+         * @param fold the fold; the compiler checks its reply against the type that the command declares
          * @param <R> the type of the reply
          * @param <C> the type of the command
          * @return this builder
          * @throws IllegalArgumentException if the class already has a fold, or is abstract
          */
-        @SuppressWarnings("unchecked") // the class that is the key is the class of the command that the fold is given
+        @SuppressWarnings("unchecked") // a fold only receives commands of the class that is its key
         public <R, C extends Command<R>> Builder<S> on(Class<C> type, Fold<S, C, R> fold) {
             requireConcrete(type, "a fold");
             if (folds.putIfAbsent(type, (Fold<S, Object, Object>) (Fold<S, ?, ?>) fold) != null) {
@@ -215,18 +217,18 @@ public final class StateMachine<S> {
         }
 
         /**
-         * How a query is answered.
+         * Registers the function that answers a query.
          *
-         * @param type the class of the query, not a supertype of it
-         * @param answer a pure function of the state and the query, which changes neither; javac checks that it answers
-         *     what the query promises. It runs on the Machine's thread of whichever node is asked, so it must be quick
-         *     and must not block
+         * @param type the query's concrete class
+         * @param answer a pure function of the state and the query; the compiler checks its result against the type
+         *     that the query declares. It runs on the thread that applies commands on the answering node, so it must be
+         *     fast and must not block
          * @param <R> the type of the reply
          * @param <Q> the type of the query
          * @return this builder
-         * @throws IllegalArgumentException if the class already has an answer, or is abstract
+         * @throws IllegalArgumentException if the class already has a function, or is abstract
          */
-        @SuppressWarnings("unchecked") // the class that is the key is the class of the query that the function is given
+        @SuppressWarnings("unchecked") // a function only receives queries of the class that is its key
         public <R, Q extends Query<R>> Builder<S> answering(Class<Q> type, BiFunction<S, Q, R> answer) {
             requireConcrete(type, "an answer");
             if (answers.putIfAbsent(type, (BiFunction<S, Object, Object>) (BiFunction<S, ?, ?>) answer) != null) {
@@ -243,13 +245,12 @@ public final class StateMachine<S> {
         }
 
         /**
-         * Builds the machine, if every permitted type of command has a fold and every permitted type of query an
-         * answer.
+         * Builds the state machine, and checks that every command type has a fold and every query type has a function.
          *
          * @param commands the sealed interface of all commands
          * @param queries the sealed interface of all queries
-         * @return the machine
-         * @throws IllegalArgumentException as {@link #covering(Class)} says it, for queries likewise
+         * @return the state machine
+         * @throws IllegalArgumentException as described for {@link #covering(Class)}, for both commands and queries
          */
         public StateMachine<S> covering(Class<?> commands, Class<?> queries) {
             Set<Class<?>> permitted = new LinkedHashSet<>();
@@ -269,12 +270,13 @@ public final class StateMachine<S> {
         }
 
         /**
-         * Builds the machine, if every permitted type of command has a fold. Queries are taken as they were named.
+         * Builds the state machine, and checks that every command type has a fold. Registered queries are included
+         * without a completeness check.
          *
          * @param family the sealed interface of all commands
-         * @return the machine
-         * @throws IllegalArgumentException if the family is not sealed all the way down to final classes, or a command
-         *     of it has no fold, or a fold is for a command outside of it
+         * @return the state machine
+         * @throws IllegalArgumentException if the hierarchy is not sealed down to final classes, one of its commands
+         *     has no fold, or a fold is registered for a command outside it
          */
         public StateMachine<S> covering(Class<?> family) {
             Set<Class<?>> permitted = new LinkedHashSet<>();
@@ -307,8 +309,8 @@ public final class StateMachine<S> {
                 into.add(type);
             } else {
                 throw new IllegalArgumentException(
-                        name(type) + " is open to subclasses: nobody can tell which commands there"
-                                + " are. Seal it, make it final, or make it a record.");
+                        name(type) + " is open to subclasses, so its command types cannot be listed. Seal it, make it"
+                                + " final, or make it a record.");
             }
         }
     }

@@ -1,4 +1,7 @@
-/** What a user writes: commands and their fold. It knows nothing of Raft or Pekko, so that a fold is tested alone. */
+/**
+ * The API for defining a state machine: commands, queries and folds. It does not depend on Raft or Pekko, so folds can
+ * be tested in isolation.
+ */
 @NullMarked
 package io.murmuration.machine;
 
