@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A rule for ArchUnit: what a fold reaches reads no clock, no randomness, no identity hash and nothing else that may
- * differ from node to node. It follows calls through all classes that were imported, and names the way to what it
- * finds.
+ * An ArchUnit rule that reports nondeterministic calls in folds: clocks, randomness, identity hashes, I/O and anything
+ * else that may differ between nodes. It follows calls through all imported classes, and reports the call path to each
+ * violation.
  *
  * <pre>{@code
  * @Test
@@ -31,26 +31,26 @@ import java.util.stream.Stream;
  * }
  * }</pre>
  *
- * <p>Not found: the order in which a {@code HashSet} or {@code Map.of} iterates (see {@link StateMachineTestKit} and
- * {@link io.murmuration.testkit.sim.SimulatedCluster}), the {@code hashCode} of an array, which is that of its
- * identity, what goes through reflection, and calls of an interface whose implementation is chosen at run time. Needs
- * {@code com.tngtech.archunit:archunit} on the class path of the tests.
+ * <p>It cannot detect the iteration order of a {@code HashSet} or {@code Map.of} (see {@link StateMachineTestKit} and
+ * {@link io.murmuration.testkit.sim.SimulatedCluster}), an array's identity-based {@code hashCode}, reflection, or
+ * interface calls whose target is chosen at run time. It needs {@code com.tngtech.archunit:archunit} on the test class
+ * path.
  *
  * @since 0.1.0
  */
 public final class DeterminismRule {
-    private static final String META_TIME = "take Meta.time() or Meta.elapsed()";
-    private static final String META_RANDOM = "take Meta.random()";
-    private static final String IN_COMMAND = "read it before the command is made, and put the value into the command";
-    private static final String NAME_IT = "name the locale, zone or charset";
+    private static final String META_TIME = "use Meta.time() or Meta.elapsed()";
+    private static final String META_RANDOM = "use Meta.random()";
+    private static final String IN_COMMAND = "read it before creating the command, and put the value into the command";
+    private static final String NAME_IT = "specify the locale, zone or charset";
 
     /**
-     * What must not be reached.
+     * Members that a fold must not reach.
      *
-     * @param owner the full name of a class, or the beginning of one that ends with a dot
-     * @param members the names of methods and constructors, or none for all
-     * @param parameters which types of parameters they have
-     * @param instead the way out
+     * @param owner a fully qualified class name, or a package prefix that ends with a dot
+     * @param members the names of the methods and constructors, or empty for all
+     * @param parameters matches the parameter types
+     * @param instead the remedy
      */
     private record Forbidden(String owner, List<String> members, Predicate<List<String>> parameters, String instead) {
         static Forbidden all(String owner, String instead) {
@@ -83,7 +83,7 @@ public final class DeterminismRule {
     }
 
     private static final String NEW = JavaConstructor.CONSTRUCTOR_NAME;
-    /** What makes a String of bytes without being told in which charset they are. */
+    /** The parameter lists of the String constructors that use the default charset. */
     private static final Set<List<String>> BYTES_ALONE = Set.of(List.of("[B"), List.of("[B", "int", "int"));
 
     private static final List<Forbidden> FORBIDDEN = List.of(
@@ -127,9 +127,9 @@ public final class DeterminismRule {
             Forbidden.all("java.util.IdentityHashMap", "compare contents"),
             Forbidden.all("java.util.WeakHashMap", "keep what the state needs in the state"),
             Forbidden.any("java.lang.Enum", "use its name", "hashCode"),
-            Forbidden.all("java.lang.Thread", "fold on the thread that calls"),
-            Forbidden.all("java.util.concurrent.Executors", "fold on the thread that calls"),
-            Forbidden.all("java.util.concurrent.ForkJoinPool", "fold on the thread that calls"),
+            Forbidden.all("java.lang.Thread", "do the work on the calling thread"),
+            Forbidden.all("java.util.concurrent.Executors", "do the work on the calling thread"),
+            Forbidden.all("java.util.concurrent.ForkJoinPool", "do the work on the calling thread"),
             Forbidden.all("java.nio.file.", IN_COMMAND),
             Forbidden.any("java.io.File", IN_COMMAND, "exists", "length", "list", "listFiles", "lastModified"),
             Forbidden.all("java.io.FileInputStream", IN_COMMAND),
@@ -143,11 +143,10 @@ public final class DeterminismRule {
     private DeterminismRule() {}
 
     /**
-     * The rule for classes that hold folds.
+     * Creates the rule for the classes that contain folds.
      *
-     * @param packages packages, with all below them
-     * @return a rule to check against classes that were imported: these, and all that they call and that is to be
-     *     judged too
+     * @param packages the packages to check, including their subpackages
+     * @return the rule; check it against an import of these packages and of all called code that it should follow
      */
     public static ArchRule forClassesIn(String... packages) {
         String[] withSub = Stream.of(packages)
@@ -157,13 +156,13 @@ public final class DeterminismRule {
                 .that()
                 .resideInAnyPackage(withSub)
                 .should(reachNothingThatDiffers())
-                .because("every replica folds the same commands, and must come to the same state");
+                .because("every replica applies the same commands and must reach the same state");
     }
 
     /**
-     * The condition alone, for rules of one's own.
+     * Returns the rule's condition, for use in your own rules.
      *
-     * @return a condition on classes that hold folds
+     * @return a condition on the classes that contain folds
      */
     public static ArchCondition<JavaClass> reachNothingThatDiffers() {
         return new ArchCondition<>("reach nothing that may differ from node to node") {
@@ -174,24 +173,24 @@ public final class DeterminismRule {
         };
     }
 
-    /** Breadth first, so that the way that is told is a shortest one. */
+    /** Searches breadth first, so that the reported call path is a shortest one. */
     private static void follow(JavaClass holder, JavaCodeUnit start, ConditionEvents events) {
-        Map<JavaCodeUnit, String> ways = new LinkedHashMap<>();
+        Map<JavaCodeUnit, String> paths = new LinkedHashMap<>();
         ArrayDeque<JavaCodeUnit> next = new ArrayDeque<>(List.of(start));
-        ways.put(start, name(start.getOwner(), start.getName()));
+        paths.put(start, name(start.getOwner(), start.getName()));
         while (!next.isEmpty()) {
             JavaCodeUnit unit = next.remove();
-            String way = ways.get(unit);
+            String path = paths.get(unit);
             unit.getAccessesFromSelf().forEach(access -> {
                 AccessTarget target = access.getTarget();
                 forbidden(target)
                         .ifPresent(found -> events.add(SimpleConditionEvent.violated(
                                 holder,
-                                way + " -> " + name(target.getOwner(), target.getName())
+                                path + " -> " + name(target.getOwner(), target.getName())
                                         + " may differ from node to node; " + found.instead() + " ("
                                         + access.getSourceCodeLocation() + ")")));
-                called(target).filter(unseen -> !ways.containsKey(unseen)).ifPresent(unseen -> {
-                    ways.put(unseen, way + " -> " + name(unseen.getOwner(), unseen.getName()));
+                called(target).filter(unseen -> !paths.containsKey(unseen)).ifPresent(unseen -> {
+                    paths.put(unseen, path + " -> " + name(unseen.getOwner(), unseen.getName()));
                     next.add(unseen);
                 });
             });
@@ -199,7 +198,7 @@ public final class DeterminismRule {
     }
 
     private static Optional<Forbidden> forbidden(AccessTarget target) {
-        // Who calls hashCode of a constant names its enum in the bytecode, and not Enum, which declares it.
+        // In bytecode, a call to an enum constant's hashCode names the enum, not the declaring class Enum.
         JavaClass named = target.getOwner();
         JavaClass declaring = target.resolveMember().map(JavaMember::getOwner).orElse(named);
         return FORBIDDEN.stream()
@@ -207,7 +206,7 @@ public final class DeterminismRule {
                 .findFirst();
     }
 
-    /** The code behind a call, if it was imported: what the JDK does inside is its own business. */
+    /** Returns the target of a call if it was imported. Calls inside the JDK are not followed. */
     private static Optional<JavaCodeUnit> called(AccessTarget target) {
         return target instanceof AccessTarget.CodeUnitAccessTarget unit
                         && !target.getOwner().getPackageName().startsWith("java")

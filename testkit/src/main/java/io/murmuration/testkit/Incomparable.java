@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what a value holds that is compared by identity: an array, or an object of a class without an {@code equals}.
- * Two values with such a part differ although their contents are the same, so that a machine may be blamed for nothing.
- * Looks into records, collections, maps and optionals. Without side effects.
+ * Finds the parts of a value that are compared by identity: arrays, and objects without their own {@code equals}. Such
+ * a part makes values with the same contents unequal, so a deterministic state machine can appear to diverge. Searches
+ * records, collections, maps and optionals. Has no side effects.
  *
  * @since 0.1.0
  */
@@ -21,10 +21,10 @@ public final class Incomparable {
     private Incomparable() {}
 
     /**
-     * Says what is compared by identity, and what to do about it.
+     * Describes the first part of a value that is compared by identity.
      *
      * @param value a state, a command, a reply or a part of one
-     * @return a sentence about the first such part; empty if there is none
+     * @return a sentence with the part's type and the remedy; empty if there is no such part
      */
     public static String say(@Nullable Object value) {
         Class<?> type = value == null ? null : in(value);
@@ -33,7 +33,7 @@ public final class Incomparable {
         }
         return type.isArray()
                 ? type.getTypeName() + " is compared by identity: give the record that holds it an equals and a"
-                        + " hashCode that compare its contents (java.util.Arrays), or take a List."
+                        + " hashCode that compare its contents (java.util.Arrays), or use a List."
                 : type.getTypeName() + " has no equals and hashCode of its own; make it a record.";
     }
 
@@ -82,7 +82,7 @@ public final class Incomparable {
         }
     }
 
-    /** The one that javac makes for a record is final; what a person writes is not, as a rule, and is trusted. */
+    /** The equals that javac generates for a record is final. A handwritten one usually is not, and is trusted. */
     private static boolean comparesItsComponents(Class<?> type) {
         try {
             return Modifier.isFinal(type.getMethod("equals", Object.class).getModifiers());

@@ -19,8 +19,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codec that a group has in production, for tests. It uses the serializers and Jackson modules of the
- * {@code application.conf} on the class path, through one local ActorSystem of daemon threads that all tests share.
+ * Provides a group's production codec to tests. It uses the serializers and Jackson modules of the
+ * {@code application.conf} on the class path, through one local ActorSystem with daemon threads that all tests share.
  *
  * @since 0.1.0
  */
@@ -44,11 +44,11 @@ public final class ProductionCodec {
     private ProductionCodec() {}
 
     /**
-     * The codec of a machine.
+     * Creates the codec for a state machine.
      *
-     * @param machine the machine
-     * @return what a node would use for it
-     * @throws IllegalArgumentException if a node would refuse to start the machine
+     * @param machine the state machine
+     * @return the codec that a node would use
+     * @throws IllegalArgumentException if a node would refuse to start the state machine
      */
     public static Codec of(StateMachine<?> machine) {
         try {
@@ -69,7 +69,7 @@ public final class ProductionCodec {
         return system;
     }
 
-    /** The rest of an application's file may refer to variables that only a deployment sets. */
+    /** Skips unresolved settings: application.conf may refer to variables that only a deployment sets. */
     private static Config serializationSettings() {
         Config all = ConfigFactory.defaultOverrides()
                 .withFallback(ConfigFactory.defaultApplication())

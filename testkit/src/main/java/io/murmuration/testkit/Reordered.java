@@ -16,15 +16,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an equal value whose hash collections iterate backwards, as they may on another node: there a {@code HashMap}
- * was filled in another order, and {@code Map.of} draws its order anew in each process. Looks into records, lists, sets
- * and maps; whatever promises an order keeps it, and what it does not know stays as it is: classes that are no records,
- * and what {@link Collections#unmodifiableMap} and its like wrap. Without side effects.
+ * Copies a value so that its hash collections iterate in reverse. This imitates another node, where a {@code HashMap}
+ * may have been filled in a different order and {@code Map.of} has a different random order. Has no side effects.
+ *
+ * <p>It descends into records, lists, sets and maps. Collections with a defined order keep it. Classes that are not
+ * records, and collections wrapped by {@link Collections#unmodifiableMap} and similar methods, are left unchanged.
  *
  * @since 0.1.0
  */
 public final class Reordered {
-    /** The JDK has one class for small ones and one for the others. */
+    /** The JDK uses one class for small instances and another for the rest. */
     private static final Set<Class<?>> IMMUTABLE_MAPS =
             Set.of(Map.of(1, 1).getClass(), Map.of(1, 1, 2, 2).getClass());
 
@@ -34,10 +35,10 @@ public final class Reordered {
     private Reordered() {}
 
     /**
-     * The value in its other order.
+     * Reverses the iteration order of a value's hash collections.
      *
      * @param value a state, a command or a part of one
-     * @return an equal value; the same object if there is nothing in it to turn round
+     * @return an equal value; the same object if it contains nothing to reorder
      */
     public static Object of(Object value) {
         if (value instanceof Record) {
@@ -58,7 +59,7 @@ public final class Reordered {
         return value instanceof List<?> list && isJustAList(list.getClass()) ? list(list) : value;
     }
 
-    /** Whoever declares another class of lists must be given one of it. */
+    /** Other list classes cannot be replaced by an ArrayList, because a component may declare them. */
     private static boolean isJustAList(Class<?> type) {
         return type == ArrayList.class
                 || (type.getPackageName().equals("java.util") && !Modifier.isPublic(type.getModifiers()));
@@ -114,7 +115,7 @@ public final class Reordered {
             canonical.setAccessible(true);
             return canonical.newInstance(parts);
         } catch (ReflectiveOperationException | RuntimeException closed) {
-            // A module that is closed to reflection, or a constructor that wants another type of collection.
+            // A module that is closed to reflection, or a constructor that requires another collection type.
             return value;
         }
     }

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests a state machine as plain Java, and finds folds that would let replicas drift apart.
+ * Tests a state machine as plain Java, and detects folds that would make replicas diverge.
  *
  * <pre>{@code
  * StateMachineTestKit.of(Bank.machine())
@@ -27,22 +27,28 @@ import org.jspecify.annotations.Nullable;
  *     .thenState(ledger -> ledger.balanceOf("bob") == 7);
  * }</pre>
  *
- * <p>With each step all commands so far are folded from scratch: twice, and once more with every hash collection in
- * state and command iterating in another order. Replies, rejections and states must be equal each time, and no state
- * may change once it was handed out. Each command, reply and state must survive encoding and decoding with the
- * {@link ProductionCodec}.
+ * <p>At each step the kit replays all commands from the initial state twice, and once more with every hash collection
+ * in the state and the command iterating in a different order. The replies, rejections and states must be equal each
+ * time, and no state may change after a fold has returned it. Each command, reply and state must survive encoding and
+ * decoding with the {@link ProductionCodec}. A failed check throws an {@link AssertionError}.
  *
- * <p>Not found: a fold that reads a date or a file that does not change in between; the order of a hash collection that
- * the state's own constructor copies into an immutable one, that {@code Collections.unmodifiableMap} or its like wraps,
- * or that a class holds which is no record; and a change inside of an object that has neither {@code equals} nor
- * {@code toString} of its own, after {@link #withoutEncoding}. A value; thread-safe as far as the machine is. Failures
- * are {@link AssertionError}s.
+ * <p>The kit cannot detect:
+ *
+ * <ul>
+ *   <li>a fold that reads a date or a file that does not change during the test;
+ *   <li>dependence on the order of a hash collection that the state's constructor copies into an immutable one, that
+ *       {@code Collections.unmodifiableMap} or a similar method wraps, or that is held by a class that is not a record;
+ *   <li>after {@link #withoutEncoding}, a mutation inside an object that overrides neither {@code equals} nor
+ *       {@code toString}.
+ * </ul>
+ *
+ * <p>Immutable, and thread-safe if the state machine is.
  *
  * @param <S> the type of the state
  * @since 0.1.0
  */
 public final class StateMachineTestKit<S> {
-    /** What the leader's clock shows at first: a time without a meaning. */
+    /** The initial time of the leader's clock. The value is arbitrary. */
     public static final Instant START = Instant.parse("2020-01-01T00:00:00Z");
 
     private final StateMachine<S> machine;
@@ -65,11 +71,11 @@ public final class StateMachineTestKit<S> {
     }
 
     /**
-     * A kit without commands yet.
+     * Creates a kit in the initial state.
      *
-     * @param machine the machine to be tested
+     * @param machine the state machine to test
      * @param <S> the type of the state
-     * @return a kit whose clock shows {@link #START} and whose first command has index 1
+     * @return a kit whose clock is at {@link #START} and whose first command has index 1
      */
     public static <S> StateMachineTestKit<S> of(StateMachine<S> machine) {
         LogTime start = LogTime.START.at(START.toEpochMilli());
@@ -77,10 +83,10 @@ public final class StateMachineTestKit<S> {
     }
 
     /**
-     * Uses another codec than the {@link ProductionCodec}, for example that of an ActorSystem with other settings.
+     * Replaces the {@link ProductionCodec}, for example with the codec of an ActorSystem that has other settings.
      *
-     * @param through what encodes and decodes them; {@link io.murmuration.Murmuration#codec} makes what a group in
-     *     production has
+     * @param through the codec; {@link io.murmuration.Murmuration#codec} creates the one that a group uses in
+     *     production
      * @return a kit with that codec
      */
     public StateMachineTestKit<S> encoding(Codec through) {
@@ -88,20 +94,20 @@ public final class StateMachineTestKit<S> {
     }
 
     /**
-     * Encodes nothing, for a machine whose types are not meant to be replicated yet.
+     * Turns off the encoding checks, for a state machine whose types are not ready to be replicated.
      *
-     * @return a kit that checks the folds alone
+     * @return a kit that checks only the folds
      */
     public StateMachineTestKit<S> withoutEncoding() {
         return new StateMachineTestKit<>(machine, () -> null, steps, time, next);
     }
 
     /**
-     * Sets the leader's clock, as {@link Meta#time} will tell it to the next commands: it may jump ahead, of which
-     * {@link Meta#elapsed} counts 10 s at most; a clock that is set back shows no effect, and {@link Meta#elapsed} goes
-     * on with it.
+     * Sets the leader's clock, which the following commands see as {@link Meta#time}. A forward jump adds at most 10 s
+     * to {@link Meta#elapsed}. If the clock is set back, {@link Meta#time} does not go backwards, and
+     * {@link Meta#elapsed} advances with the clock from there.
      *
-     * @param sinceStart how long after {@link #START}
+     * @param sinceStart the time since {@link #START}
      * @return a kit at that time
      */
     public StateMachineTestKit<S> at(Duration sinceStart) {
@@ -110,40 +116,42 @@ public final class StateMachineTestKit<S> {
     }
 
     /**
-     * Lets time pass in a group that is in use: both {@link Meta#time} and {@link Meta#elapsed} go on by so much.
+     * Advances both {@link Meta#time} and {@link Meta#elapsed} by the given duration, as in a group that is in
+     * continuous use.
      *
-     * @param passed how long; not negative
+     * @param passed the duration
      * @return a kit at that time
+     * @throws IllegalArgumentException if the duration is negative
      */
     public StateMachineTestKit<S> passing(Duration passed) {
         if (passed.isNegative()) {
-            throw new IllegalArgumentException(
-                    "Time does not run backwards in the log, so it cannot pass by " + passed + ".");
+            throw new IllegalArgumentException("Log time cannot go backwards, so it cannot advance by " + passed + ".");
         }
         LogTime then = new LogTime(time.millis() + passed.toMillis(), time.elapsedMillis() + passed.toMillis());
         return new StateMachineTestKit<>(machine, codec, steps, then, next);
     }
 
     /**
-     * Lets the log go on to an index: the next command has it.
+     * Sets the log index of the next command.
      *
-     * @param index not below the index that the next command would have
+     * @param index the index
      * @return a kit at that index
+     * @throws IllegalArgumentException if it is lower than the index that the next command would have had
      */
     public StateMachineTestKit<S> atIndex(long index) {
         if (index < next) {
             throw new IllegalArgumentException(
-                    "The log is at index " + next + " already and does not go back to " + index + ".");
+                    "The log is already at index " + next + " and cannot go back to " + index + ".");
         }
         return new StateMachineTestKit<>(machine, codec, steps, time, index);
     }
 
     /**
-     * Folds commands whose replies do not matter here. A rejection does: what is given must have happened.
+     * Applies commands to prepare the state. Their replies are ignored, but a rejection fails the test.
      *
-     * @param commands in this order
-     * @return a kit that has folded them
-     * @throws AssertionError if one of them is rejected, or folds wrongly
+     * @param commands the commands, in order
+     * @return a kit that has applied them
+     * @throws AssertionError if a command is rejected, or a determinism or encoding check fails
      */
     public StateMachineTestKit<S> given(Command<?>... commands) {
         StateMachineTestKit<S> kit = this;
@@ -154,7 +162,7 @@ public final class StateMachineTestKit<S> {
         for (int at = steps.size(); at < results.size(); at++) {
             String reason = results.get(at).reason();
             if (reason != null) {
-                throw new AssertionError("What is given must have happened, but "
+                throw new AssertionError("The commands of given(...) must succeed, but "
                         + kit.steps.get(at).command() + " was rejected: " + reason);
             }
         }
@@ -162,12 +170,12 @@ public final class StateMachineTestKit<S> {
     }
 
     /**
-     * Folds the command that the test is about.
+     * Applies the command under test.
      *
      * @param command the command
-     * @param <R> the type of its reply
-     * @return what to check
-     * @throws AssertionError if it folds wrongly
+     * @param <R> the type of the reply
+     * @return the assertions on the result
+     * @throws AssertionError if a determinism or encoding check fails
      */
     public <R> Then<S, R> when(Command<R> command) {
         StateMachineTestKit<S> kit = followedBy(command);
@@ -176,16 +184,15 @@ public final class StateMachineTestKit<S> {
     }
 
     /**
-     * Asks the query that the test is about of the state so far. It is answered twice, the second time with every hash
-     * collection in state and query iterating in another order; the answers must be equal, and the state must not
-     * change.
+     * Runs the query under test against the current state. It runs twice, the second time with every hash collection in
+     * the state and the query iterating in a different order. The answers must be equal, and the state must not change.
      *
      * @param query the query
-     * @param <R> the type of its reply
-     * @return what to check
-     * @throws AssertionError if it is answered wrongly, or a command before it folds wrongly
+     * @param <R> the type of the reply
+     * @return the assertions on the answer
+     * @throws AssertionError if a determinism or encoding check fails for the query or an earlier command
      */
-    @SuppressWarnings("unchecked") // the machine was built so that the answer is what the query promises
+    @SuppressWarnings("unchecked") // the builder ensures that the answer has the type that the query declares
     public <R> Asked<S, R> whenAsked(Query<R> query) {
         Object answer = new StateMachineTestKitHistory<>(machine, codec.get(), steps).answered(query);
         return new Asked<>(this, query, (R) answer);
@@ -201,7 +208,7 @@ public final class StateMachineTestKit<S> {
         return new StateMachineTestKitHistory<>(machine, codec.get(), steps).checked();
     }
 
-    /** Made on first use, so that {@link #encoding} can replace one that would refuse the machine. */
+    /** Created lazily, so that {@link #encoding} can replace a codec that would refuse the state machine. */
     private static final class DefaultCodec implements Supplier<@Nullable Codec> {
         private final StateMachine<?> machine;
         private @Nullable Codec codec;
@@ -224,7 +231,7 @@ public final class StateMachineTestKit<S> {
     }
 
     /**
-     * What came of one command.
+     * Assertions on the result of a command.
      *
      * @param <S> the type of the state
      * @param <R> the type of the reply
@@ -242,34 +249,34 @@ public final class StateMachineTestKit<S> {
         }
 
         /**
-         * The fold replied.
+         * Asserts that the fold returned the given reply.
          *
-         * @param expected by {@code equals}
+         * @param expected the reply, compared with {@code equals}
          * @return this
-         * @throws AssertionError if it replied something else, or rejected the command
+         * @throws AssertionError if the reply differs, or the command was rejected
          */
         public Then<S, R> thenReply(R expected) {
             if (result.reason() != null) {
                 throw new AssertionError(
-                        command + " was to be answered with " + expected + ", but was rejected: " + result.reason());
+                        command + " was expected to reply " + expected + ", but was rejected: " + result.reason());
             }
             if (!expected.equals(result.reply())) {
-                throw new AssertionError(command + " was to be answered with " + expected + ", but the reply was "
-                        + result.reply() + ".");
+                throw new AssertionError(
+                        command + " was expected to reply " + expected + ", but the reply was " + result.reply() + ".");
             }
             return this;
         }
 
         /**
-         * The fold said no.
+         * Asserts that the fold rejected the command.
          *
-         * @param reason the fold's words
+         * @param reason the expected reason
          * @return this
-         * @throws AssertionError if it gave another reason, or replied
+         * @throws AssertionError if the reason differs, or the fold replied
          */
         public Then<S, R> thenRejected(String reason) {
             if (!reason.equals(result.reason())) {
-                throw new AssertionError(command + " was to be rejected with \"" + reason + "\", but "
+                throw new AssertionError(command + " was expected to be rejected with \"" + reason + "\", but "
                         + (result.reason() == null
                                 ? "the reply was " + result.reply() + "."
                                 : "the reason was \"" + result.reason() + "\"."));
@@ -278,11 +285,11 @@ public final class StateMachineTestKit<S> {
         }
 
         /**
-         * The state after the command.
+         * Asserts that the state after the command satisfies a predicate.
          *
-         * @param holds what is expected of it
+         * @param holds the predicate
          * @return this
-         * @throws AssertionError if it does not hold
+         * @throws AssertionError if the predicate returns false
          */
         public Then<S, R> thenState(Predicate<? super S> holds) {
             if (!holds.test(result.state())) {
@@ -292,7 +299,7 @@ public final class StateMachineTestKit<S> {
         }
 
         /**
-         * The state after the command, for assertions of another library.
+         * Returns the state after the command, for use with another assertion library.
          *
          * @return the state
          */
@@ -301,9 +308,9 @@ public final class StateMachineTestKit<S> {
         }
 
         /**
-         * Goes on from here.
+         * Continues the test from this state.
          *
-         * @return the kit with all commands so far
+         * @return a kit that has applied all commands so far
          */
         public StateMachineTestKit<S> and() {
             return kit;
@@ -311,7 +318,7 @@ public final class StateMachineTestKit<S> {
     }
 
     /**
-     * What was answered to one query.
+     * Assertions on the answer to a query.
      *
      * @param <S> the type of the state
      * @param <R> the type of the reply
@@ -329,33 +336,33 @@ public final class StateMachineTestKit<S> {
         }
 
         /**
-         * The query was answered.
+         * Asserts that the query returned the given answer.
          *
-         * @param expected by {@code equals}
+         * @param expected the answer, compared with {@code equals}
          * @return this
-         * @throws AssertionError if the answer was something else
+         * @throws AssertionError if the answer differs
          */
         public Asked<S, R> thenAnswer(R expected) {
             if (!expected.equals(answer)) {
                 throw new AssertionError(
-                        query + " was to be answered with " + expected + ", but the answer was " + answer + ".");
+                        query + " was expected to answer " + expected + ", but the answer was " + answer + ".");
             }
             return this;
         }
 
         /**
-         * The answer, for assertions of another library.
+         * Returns the answer, for use with another assertion library.
          *
-         * @return what was answered
+         * @return the answer
          */
         public R answer() {
             return answer;
         }
 
         /**
-         * Goes on from here.
+         * Continues the test from this state.
          *
-         * @return the kit with all commands so far
+         * @return a kit that has applied all commands so far
          */
         public StateMachineTestKit<S> and() {
             return kit;

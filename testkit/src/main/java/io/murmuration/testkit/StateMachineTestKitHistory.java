@@ -17,17 +17,18 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Folds some commands from scratch, again and again, and finds what would let replicas drift apart. */
+/** Replays commands from the initial state several times, to detect anything that would make replicas diverge. */
 final class StateMachineTestKitHistory<S> {
     private final StateMachine<S> machine;
     private final @Nullable Codec codec;
     private final List<Step> steps;
 
-    /** A command and what its fold is told of its entry. */
+    /** A command and its entry's metadata. */
     record Step(Command<?> command, Meta meta) {}
 
-    /** What a value looks like from outside: a state that was handed out must look the same for ever. */
-    private record Look(int hash, String text, @Nullable EncodedState encoded) {}
+    /** The observable form of a value. A state's fingerprint must never change after a fold has returned it. */
+    private record Fingerprint(
+            int hash, String text, @Nullable EncodedState encoded) {}
 
     StateMachineTestKitHistory(StateMachine<S> machine, @Nullable Codec codec, List<Step> steps) {
         this.machine = machine;
@@ -35,14 +36,14 @@ final class StateMachineTestKitHistory<S> {
         this.steps = steps;
     }
 
-    /** The results of all steps, after everything was found to be in order. */
+    /** Runs all checks and returns the result of each step. */
     List<Applied<S, ?>> checked() {
         requireEquals(machine.initial());
-        List<Look> looks = new ArrayList<>();
-        List<Applied<S, ?>> results = folded(UnaryOperator.identity(), looks);
+        List<Fingerprint> fingerprints = new ArrayList<>();
+        List<Applied<S, ?>> results = folded(UnaryOperator.identity(), fingerprints);
         for (int at = 0; at < results.size(); at++) {
             Command<?> command = steps.get(at).command();
-            requireSame(looks.get(at), results.get(at).state(), "The state after " + command);
+            requireSame(fingerprints.get(at), results.get(at).state(), "The state after " + command);
             roundTrip("The command", command);
             roundTrip("The reply", results.get(at).reply());
             requireSnapshot(results.get(at).state());
@@ -51,8 +52,8 @@ final class StateMachineTestKitHistory<S> {
         compare(
                 results,
                 folded(UnaryOperator.identity(), new ArrayList<>()),
-                "Take time from Meta.time(), expiry from Meta.elapsed() and randomness from Meta.random(); read no"
-                        + " clock, file or static variable.");
+                "Take time from Meta.time(), expiry from Meta.elapsed() and randomness from Meta.random(); do not"
+                        + " read a clock, file or static variable.");
         compare(
                 results,
                 folded(Reordered::of, new ArrayList<>()),
@@ -61,51 +62,52 @@ final class StateMachineTestKitHistory<S> {
         return results;
     }
 
-    /** What the state after all steps answers to a query, after everything was found to be in order. */
+    /** Runs all checks and returns the answer to a query on the final state. */
     Object answered(Query<?> query) {
         List<Applied<S, ?>> results = checked();
         S state = results.isEmpty()
                 ? machine.initial()
                 : results.get(results.size() - 1).state();
         roundTrip("The query", query);
-        Look look = look(state);
+        Fingerprint fingerprint = fingerprint(state);
         Object answer = machine.answer(state, query);
-        requireSame(look, state, "The state that " + query + " was asked of");
+        requireSame(fingerprint, state, "The state that the query " + query + " received");
         S reordered = cast(Reordered.of(state));
         Object again = machine.answer(reordered, (Query<?>) Reordered.of(query));
         if (!answer.equals(again)) {
             throw new AssertionError(query + " was answered with " + answer + ", and then with " + again
-                    + ": whoever asks would be told one thing by one replica and another by the next. "
+                    + ": replicas would give different answers. "
                     + orElse(
                             Incomparable.say(answer),
-                            "Answer from the state alone, and from no collection that iterates in its own order."));
+                            "Answer from the state alone, and do not depend on the iteration order of a hash"
+                                    + " collection."));
         }
         roundTrip("The answer", answer);
         return answer;
     }
 
-    /** Also takes down what each state looked like when it was handed out. */
-    private List<Applied<S, ?>> folded(UnaryOperator<Object> before, List<Look> looks) {
+    /** Applies all steps, and records the fingerprint of each state as the fold returned it. */
+    private List<Applied<S, ?>> folded(UnaryOperator<Object> before, List<Fingerprint> fingerprints) {
         List<Applied<S, ?>> results = new ArrayList<>();
         S state = machine.initial();
         for (Step step : steps) {
             S given = cast(before.apply(state));
-            Look look = look(given);
+            Fingerprint fingerprint = fingerprint(given);
             Applied<S, ?> result = machine.apply(given, (Command<?>) before.apply(step.command()), step.meta());
-            requireSame(look, given, "The state that the fold of " + step.command() + " was given");
+            requireSame(fingerprint, given, "The state that the fold of " + step.command() + " was given");
             if (result.reply() == null && result.reason() == null) {
                 throw new AssertionError("The fold replied null to " + step.command()
-                        + ": its asker would only be told that the reply is lost. Reply with a value, such as an"
+                        + ": the caller would only learn that the reply is lost. Reply with a value, such as an"
                         + " Optional, or reject the command.");
             }
             results.add(result);
-            looks.add(look(result.state()));
+            fingerprints.add(fingerprint(result.state()));
             state = result.state();
         }
         return results;
     }
 
-    @SuppressWarnings("unchecked") // what comes before a fold is the state itself or an equal one of its class
+    @SuppressWarnings("unchecked") // the value is the state itself or an equal one of the same class
     private S cast(Object state) {
         return (S) state;
     }
@@ -125,23 +127,23 @@ final class StateMachineTestKitHistory<S> {
             Command<?> command, String what, @Nullable Object one, @Nullable Object other, String advice) {
         if (!Objects.equals(one, other)) {
             throw new AssertionError("Folding the same commands twice gave " + command + " the " + what + " " + one
-                    + ", and then " + other + ": replicas would drift apart. "
+                    + ", and then " + other + ": replicas would diverge. "
                     + orElse(Incomparable.say(one), advice));
         }
     }
 
-    private Look look(Object value) {
-        return new Look(
+    private Fingerprint fingerprint(Object value) {
+        return new Fingerprint(
                 value.hashCode(),
                 value.toString(),
                 codec == null ? null : snapshot(codec, value).encoded());
     }
 
-    private void requireSame(Look before, Object value, String what) {
-        Look after = look(value);
+    private void requireSame(Fingerprint before, Object value, String what) {
+        Fingerprint after = fingerprint(value);
         if (!after.equals(before)) {
-            throw new AssertionError(what + " was changed after it had been handed out, from " + before.text() + " to "
-                    + after.text() + ": a state is an immutable value, since snapshots and reads hold on to it.");
+            throw new AssertionError(what + " was modified in place, from " + before.text() + " to " + after.text()
+                    + ": a state must be immutable, because snapshots and reads keep references to it.");
         }
     }
 
@@ -155,10 +157,10 @@ final class StateMachineTestKitHistory<S> {
         } catch (Codec.CodecException e) {
             throw new AssertionError(what + " " + value + " cannot be decoded again: " + e.getMessage(), e);
         }
-        // The production codec has compared more than equals does, and takes arrays by their contents.
+        // The production codec has already made a stricter comparison than equals, with arrays by content.
         if (!(codec instanceof GroupCodec) && !value.equals(back)) {
             throw new AssertionError(what + " " + value + " came back from its encoding as " + back + ". "
-                    + orElse(Incomparable.say(value), "Look at what its class does not tell the serializer."));
+                    + orElse(Incomparable.say(value), "Check its class for fields that the serializer omits."));
         }
     }
 
@@ -207,7 +209,7 @@ final class StateMachineTestKitHistory<S> {
         }
     }
 
-    /** A fold that reads the clock is only found if the clock has moved. It does so within milliseconds. */
+    /** Waits for the clock to tick, because a fold that reads it is detected only if the time has changed. */
     private static void awaitClock() {
         long before = System.currentTimeMillis();
         while (System.currentTimeMillis() <= before) {

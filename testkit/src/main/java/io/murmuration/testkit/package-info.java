@@ -1,4 +1,4 @@
-/** What a user's tests need: a state machine is tested here as plain Java, without a node. */
+/** Tools for testing a state machine as plain Java, without a node. */
 @NullMarked
 package io.murmuration.testkit;
 

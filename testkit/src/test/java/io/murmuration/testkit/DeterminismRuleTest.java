@@ -136,7 +136,7 @@ final class DeterminismRuleTest {
                 List.of(Dice.class, "Dice.fold -> Random.new may differ", "Meta.random()"),
                 List.of(Shuffled.class, "Collections.shuffle may differ", "Meta.random()"),
                 List.of(Identity.class, "Identity.fold -> System.identityHashCode may differ", "compare contents"),
-                List.of(Turkish.class, "Turkish.fold -> String.toLowerCase may differ", "name the locale"),
+                List.of(Turkish.class, "Turkish.fold -> String.toLowerCase may differ", "specify the locale"),
                 List.of(Reader.class, "Reader.fold -> FileReader.new may differ", "put the value into the command"),
                 List.of(Disk.class, "Disk.fold -> RandomAccessFile.new may differ", "put the value into the command"),
                 List.of(Constant.class, "Constant.fold -> TimeUnit.hashCode may differ", "use its name"),

@@ -62,14 +62,15 @@ class StateMachineTestKitQueryTest {
     void saysWhatWasAnsweredInstead() {
         assertThatThrownBy(() -> kit.whenAsked(new Get("a")).thenAnswer(7))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("Get[key=a] was to be answered with 7, but the answer was 0.");
+                .hasMessageContaining("Get[key=a] was expected to answer 7, but the answer was 0.");
     }
 
     @Test
     void findsAnAnswerThatDependsOnTheOrderOfAHashCollection() {
         StateMachineTestKit<Shelf> filled = kit.given(new Put("a", 1), new Put("b", 2), new Put("c", 3));
 
-        assertThatThrownBy(() -> filled.whenAsked(new First())).hasMessageContaining("no collection that iterates");
+        assertThatThrownBy(() -> filled.whenAsked(new First()))
+                .hasMessageContaining("iteration order of a hash" + " collection");
     }
 
     @Test
@@ -80,6 +81,6 @@ class StateMachineTestKitQueryTest {
     @Test
     void findsAQueryThatChangesTheState() {
         assertThatThrownBy(() -> kit.given(new Put("a", 1)).whenAsked(new Spoil()))
-                .hasMessageContaining("was changed after it had been handed out");
+                .hasMessageContaining("was modified in place");
     }
 }

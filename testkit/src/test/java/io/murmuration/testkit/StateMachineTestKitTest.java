@@ -135,7 +135,7 @@ class StateMachineTestKitTest {
 
         assertThatThrownBy(() -> kit.when(new Put("a", 1)).thenReply("a=3"))
                 .isInstanceOf(AssertionError.class)
-                .hasMessage("Put[key=a, value=1] was to be answered with a=3, but the reply was a=2.");
+                .hasMessage("Put[key=a, value=1] was expected to reply a=3, but the reply was a=2.");
         assertThatThrownBy(() -> kit.when(new Put("a", -1)).thenReply("a=0"))
                 .hasMessageContaining("rejected: no debts");
         assertThatThrownBy(() -> kit.when(new Put("a", 1)).thenRejected("no debts"))
@@ -145,7 +145,8 @@ class StateMachineTestKitTest {
         assertThatThrownBy(() -> kit.when(new Put("a", 1))
                         .thenState(wallet -> wallet.coins().isEmpty()))
                 .hasMessageContaining("not as expected");
-        assertThatThrownBy(() -> kit.given(new Put("a", -1))).hasMessageContaining("What is given must have happened");
+        assertThatThrownBy(() -> kit.given(new Put("a", -1)))
+                .hasMessageContaining("The commands of given(...) must" + " succeed");
     }
 
     @Test
@@ -164,7 +165,7 @@ class StateMachineTestKitTest {
         Random random = new Random(1);
         var kit = noting(0L, (state, note, meta) -> Applied.of(random.nextLong(), "ok"));
 
-        assertThatThrownBy(() -> kit.given(new Note("a"))).hasMessageContaining("replicas would drift apart");
+        assertThatThrownBy(() -> kit.given(new Note("a"))).hasMessageContaining("replicas would diverge");
     }
 
     @Test
@@ -183,7 +184,7 @@ class StateMachineTestKitTest {
 
         assertThatThrownBy(() -> kit.given(new Note("a")))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("was changed after it had been handed out, from [] to [a]");
+                .hasMessageContaining("was modified in place, from [] to [a]");
     }
 
     @Test
@@ -202,7 +203,7 @@ class StateMachineTestKitTest {
 
         assertThatThrownBy(() -> kit.given(new Note("a"), new Note("b"), new Note("late")))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("The state after Note[text=a] was changed after it had been handed out");
+                .hasMessageContaining("The state after Note[text=a] was modified in place");
     }
 
     @Test
@@ -248,7 +249,7 @@ class StateMachineTestKitTest {
 
         assertThatThrownBy(() -> kit.given(new Note("a")))
                 .hasMessageContaining("byte[] is compared by identity")
-                .hasMessageNotContaining("read no clock");
+                .hasMessageNotContaining("do not read a clock");
         assertThatThrownBy(() -> kit.encoding(new JavaCodec()).given(new Note("a")))
                 .hasMessageContaining("came back from its encoding")
                 .hasMessageContaining("byte[] is compared by identity");

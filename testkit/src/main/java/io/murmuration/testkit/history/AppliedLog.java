@@ -3,14 +3,15 @@ package io.murmuration.testkit.history;
 import java.util.Arrays;
 
 /**
- * What one replica really applied: for each log index the operation of the history that took effect there. Filled by
- * one thread, in any order; twelve bytes per entry.
+ * Records which operation of a history one replica applied at each log index. Entries may be added in any order, and
+ * take twelve bytes each. Not thread-safe.
  *
- * <p>It must be complete from index 1 up to the highest index of any answer, those of reads included: of a replica that
- * has caught up, without what a snapshot replaced. A write that is missing behind the last acknowledged one may have
- * been read, and a read of nothing that was written is a violation. Entries that fold nothing stay out of it: a
- * leader's first entry, the opening of a session, and a command that was answered from its session because it had been
- * carried out before.
+ * <p>The log must be complete from index 1 to the highest index of any answer, including reads. Take it from a replica
+ * that has caught up and has not skipped entries by installing a snapshot. A write after the last acknowledged one may
+ * already have been read, and if it is missing, that read is reported as a violation.
+ *
+ * <p>Omit entries that apply no command: a leader's first entry, the opening of a session, and a retry that was
+ * answered from the session's reply cache.
  *
  * @since 0.1.0
  */
@@ -19,21 +20,21 @@ public final class AppliedLog {
     private int[] positions = new int[16];
     private int size;
 
-    /** A log without entries. */
+    /** Creates an empty log. */
     public AppliedLog() {}
 
     /**
-     * Adds an entry. What contradicts other entries is not refused here: the checker reports it.
+     * Adds an entry. Contradictory entries are accepted here and reported by the checker.
      *
-     * @param index its log index, from 1 on
-     * @param position which operation it carried out: its place in {@link History#operations()}, from 0 on. A command
-     *     that no recorded client sent belongs in the history as unknown, called at {@code Long.MIN_VALUE}
-     * @throws IllegalArgumentException if one of them is below its first
+     * @param index the log index, starting at 1
+     * @param position the operation's position in {@link History#operations()}, starting at 0. Add a command that no
+     *     recorded client sent to the history as unknown, called at {@code Long.MIN_VALUE}
+     * @throws IllegalArgumentException if the index is less than 1 or the position is negative
      */
     public void add(long index, int position) {
         if (index < 1 || position < 0) {
             throw new IllegalArgumentException("Log index " + index + " with the operation at " + position
-                    + " is no entry; indices begin at 1, positions at 0.");
+                    + " is not a valid entry; indices begin at 1, positions at 0.");
         }
         if (size == indices.length) {
             indices = Arrays.copyOf(indices, 2 * size);
@@ -45,15 +46,15 @@ public final class AppliedLog {
     }
 
     /**
-     * How many entries there are.
+     * Returns the size of the log.
      *
-     * @return their number
+     * @return the number of entries
      */
     public int size() {
         return size;
     }
 
-    /** The numbers of the entries by which {@link #index} and {@link #position} find them, lowest index first. */
+    /** Returns the entry numbers for {@link #index} and {@link #position}, sorted by log index. */
     int[] inOrder() {
         return PositionSort.all(Arrays.copyOf(indices, size));
     }

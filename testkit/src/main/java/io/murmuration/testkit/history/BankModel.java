@@ -9,20 +9,20 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * A bank: accounts that hold whole cents, none below zero. The state is what is in each open account. Inputs and
- * outputs are named as in the HTTP interface of the bank example; further members are not looked at.
+ * Models a bank whose accounts hold a non-negative number of cents. The state maps each open account to its balance.
+ * Inputs and outputs use the field names of the bank example's HTTP API, and other fields are ignored.
  *
  * <table>
  * <caption>Operations</caption>
  * <tr><th>op</th><th>input</th><th>output</th></tr>
- * <tr><td>{@code open}</td><td>{@code account}</td><td>{@code balance}, and perhaps {@code created}</td></tr>
+ * <tr><td>{@code open}</td><td>{@code account}</td><td>{@code balance}, and optionally {@code created}</td></tr>
  * <tr><td>{@code deposit}, {@code withdraw}</td><td>{@code account}, {@code amount}</td><td>{@code balance}</td></tr>
  * <tr><td>{@code transfer}</td><td>{@code from}, {@code to}, {@code amount}</td>
  *   <td>{@code from.balance}, {@code to.balance}</td></tr>
  * <tr><td>{@code read}</td><td>{@code account}</td><td>{@code balance}</td></tr>
  * </table>
  *
- * <p>A rejection is an answer, {@code {"rejected":"insufficient-funds"}}, and must be the one that the state gives:
+ * <p>A rejection is an answer, {@code {"rejected":"insufficient-funds"}}, and must match the state:
  * {@code no-such-account}, {@code insufficient-funds} or {@code balance-overflow}. Payment ids are not modelled, since
  * an operation takes effect once: a retry is part of the operation that it retries.
  *
@@ -38,7 +38,7 @@ public final class BankModel implements Model<PSortedMap<String, Long>> {
     }
 
     /**
-     * A bank whose accounts are all judged together.
+     * Creates a model that checks all accounts together.
      *
      * @return the model, with one partition
      */
@@ -47,11 +47,11 @@ public final class BankModel implements Model<PSortedMap<String, Long>> {
     }
 
     /**
-     * A bank in which accounts are judged together only if transfers connect them, over any number of steps. As strict
-     * as the whole bank, and faster to search where there are many groups of accounts.
+     * Creates a model that checks accounts together only if transfers connect them, directly or indirectly. It is as
+     * strict as {@link #whole}, and faster to search if there are many independent sets of accounts.
      *
-     * @param history the history that is to be checked; each of its transfers connects, whatever its outcome
-     * @return the model, with one partition per group of accounts, named after one of them
+     * @param history the history to check; each transfer connects its accounts, whatever its outcome
+     * @return the model, with one partition per set of accounts, named after one of them
      */
     public static BankModel connected(History history) {
         Map<String, String> parents = new HashMap<>();
@@ -112,7 +112,7 @@ public final class BankModel implements Model<PSortedMap<String, Long>> {
         String account = Values.text(operation, "account");
         Long balance = accounts.get(account);
         JsonNode created = operation.output().path("created");
-        boolean fits = isOpen(operation)
+        boolean fits = isUnknown(operation)
                 || (Values.isNumber(operation.output().path("balance"), balance == null ? 0 : balance)
                         && (created.isMissingNode() || created.asBoolean() == (balance == null)));
         if (!fits) {
@@ -123,20 +123,20 @@ public final class BankModel implements Model<PSortedMap<String, Long>> {
 
     private static Optional<PSortedMap<String, Long>> read(PSortedMap<String, Long> accounts, Operation operation) {
         Long balance = accounts.get(Values.text(operation, "account"));
-        boolean fits = isOpen(operation)
+        boolean fits = isUnknown(operation)
                 || (balance == null
                         ? isRejected(operation, "no-such-account")
                         : Values.isNumber(operation.output().path("balance"), balance));
         return fits ? Optional.of(accounts) : Optional.empty();
     }
 
-    /** Without {@code from} a deposit, without {@code to} a withdrawal. */
+    /** A deposit if {@code from} is null, a withdrawal if {@code to} is null, and otherwise a transfer. */
     private static Optional<PSortedMap<String, Long>> pay(
             PSortedMap<String, Long> accounts, Operation operation, @Nullable String from, @Nullable String to) {
         long amount = Values.number(operation, operation.input().path("amount"), "The amount");
         String refusal = refusal(accounts, amount, from, to);
         if (refusal != null) {
-            return isOpen(operation) || isRejected(operation, refusal) ? Optional.of(accounts) : Optional.empty();
+            return isUnknown(operation) || isRejected(operation, refusal) ? Optional.of(accounts) : Optional.empty();
         }
         PSortedMap<String, Long> after = accounts;
         boolean fits = true;
@@ -150,10 +150,10 @@ public final class BankModel implements Model<PSortedMap<String, Long>> {
             after = after.plus(to, balance);
             fits &= Values.isNumber(balance(operation, from == null ? null : "to"), balance);
         }
-        return fits || isOpen(operation) ? Optional.of(after) : Optional.empty();
+        return fits || isUnknown(operation) ? Optional.of(after) : Optional.empty();
     }
 
-    /** In the order in which the ledger asks, since the code is part of the answer. */
+    /** Checks in the same order as the bank example's ledger, because the code is part of the answer. */
     private static @Nullable String refusal(
             PSortedMap<String, Long> accounts, long amount, @Nullable String from, @Nullable String to) {
         if ((from != null && !accounts.containsKey(from)) || (to != null && !accounts.containsKey(to))) {
@@ -177,7 +177,7 @@ public final class BankModel implements Model<PSortedMap<String, Long>> {
         return operation.output().path("rejected").asText().equals(code);
     }
 
-    private static boolean isOpen(Operation operation) {
+    private static boolean isUnknown(Operation operation) {
         return operation.status() == Operation.Status.UNKNOWN;
     }
 }

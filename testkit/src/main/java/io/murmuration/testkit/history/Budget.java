@@ -2,13 +2,13 @@ package io.murmuration.testkit.history;
 
 import java.time.Duration;
 
-/** How long a check may go on. The clock is read once in a thousand questions. */
+/** Limits a search by visits and time. The clock is read once per thousand calls. */
 final class Budget {
-    private static final int QUESTIONS_PER_LOOK = 1_000;
+    private static final int CALLS_PER_CLOCK_READ = 1_000;
 
     private final int visitsMax;
     private final long deadlineNanos;
-    private int questions;
+    private int callsUntilClockRead;
     private boolean late;
 
     Budget(int visitsMax, Duration time) {
@@ -16,10 +16,10 @@ final class Budget {
         this.deadlineNanos = System.nanoTime() + time.toNanos();
     }
 
-    /** Whether a partition that has visited so many states must be given up. */
+    /** Whether the search must abandon a partition after this many visits. */
     boolean isSpent(int visits) {
-        if (questions-- <= 0) {
-            questions = QUESTIONS_PER_LOOK;
+        if (callsUntilClockRead-- <= 0) {
+            callsUntilClockRead = CALLS_PER_CLOCK_READ;
             late = System.nanoTime() - deadlineNanos >= 0;
         }
         return late || visits >= visitsMax;

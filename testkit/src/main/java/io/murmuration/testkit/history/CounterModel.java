@@ -3,17 +3,17 @@ package io.murmuration.testkit.history;
 import java.util.Optional;
 
 /**
- * One counter per key, at first 0. It wraps as a {@code long} does.
+ * Models one counter per key, which starts at 0 and overflows like a {@code long}.
  *
  * <ul>
- *   <li>{@code add}: the input is a whole number; the output is the sum right after
+ *   <li>{@code add}: the input is an integer, and the output is the new sum
  *   <li>{@code read}: the output is the sum
  * </ul>
  *
  * @since 0.1.0
  */
 public final class CounterModel implements Model<Long> {
-    /** Counters at 0. */
+    /** Creates the model. */
     public CounterModel() {}
 
     @Override

@@ -1,12 +1,12 @@
 package io.murmuration.testkit.history;
 
 /**
- * The calls and returns of a partition in the order of time, as a doubly linked list from which an operation is lifted
- * when it takes effect, and into which it is put back when that is undone (Lowe 2017, after Wing and Gong 1993). Both
- * take constant time, provided that operations are put back in the opposite order.
+ * Holds a partition's calls and returns in time order, as a doubly linked list. The search lifts an operation out when
+ * it linearizes it, and puts it back when it backtracks (Lowe 2017, after Wing and Gong 1993). Both take constant time,
+ * provided that operations are put back in reverse order.
  */
 final class EventList {
-    /** There is no further event. */
+    /** Marks the end of the list. */
     static final int END = -1;
 
     private final int operations;
@@ -15,10 +15,10 @@ final class EventList {
     private final int[] previous;
 
     /**
-     * The list of all events. At the same nanosecond a call comes before a return: the two count as concurrent.
+     * Creates the list of all events. At the same nanosecond a call precedes a return, so the two are concurrent.
      *
-     * @param calls when each operation was called; those that were answered come first
-     * @param returns when the answered ones returned
+     * @param calls the call time of each operation, answered operations first
+     * @param returns the return time of each answered operation
      */
     EventList(long[] calls, long[] returns) {
         this.operations = calls.length;
@@ -46,12 +46,11 @@ final class EventList {
         return next[event];
     }
 
-    /** The event of a call is the number of its operation. */
+    /** A call's event number is its operation's number. */
     boolean isCall(int event) {
         return event >= 0 && event < operations;
     }
 
-    /** Whose return it is. */
     int operationOf(int returnEvent) {
         return returnEvent - operations;
     }

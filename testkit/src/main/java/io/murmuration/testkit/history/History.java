@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What all clients asked and were answered in one run, in any order. Immutable. An operation's place in the list is its
- * <em>position</em>, from 0 on.
+ * The operations of all clients in one run, in any order. An operation's list index is its <em>position</em>.
+ * Immutable.
  *
- * <p>It must hold every operation that may have taken effect: one that was still without an answer when the run ended
- * belongs in it as unknown. Where there are several groups, each has a log and a history of its own.
+ * <p>A history must contain every operation that may have taken effect, so record those still in flight at the end of
+ * the run as unknown. Each group has its own log and needs its own history.
  *
  * @param operations the operations
  * @since 0.1.0
@@ -25,7 +25,7 @@ public record History(List<Operation> operations) {
     }
 
     /**
-     * A history of these operations.
+     * Creates a history.
      *
      * @param operations the operations
      * @return the history
@@ -35,13 +35,13 @@ public record History(List<Operation> operations) {
     }
 
     /**
-     * Reads a file of JSON lines; empty lines are skipped.
+     * Reads a history from a file of JSON lines, and skips empty lines.
      *
      * @param file one operation per line, in UTF-8
      * @return the history
      * @throws IOException if the file cannot be read
-     * @throws IllegalArgumentException if a line is not an operation; the message has the line's number, what is wrong
-     *     with it, and what is expected
+     * @throws IllegalArgumentException if a line is not a valid operation; the message gives the line number, the
+     *     problem and the expected format
      */
     public static History read(Path file) throws IOException {
         List<Operation> operations = new ArrayList<>();
@@ -66,10 +66,10 @@ public record History(List<Operation> operations) {
     }
 
     /**
-     * Writes a file of JSON lines.
+     * Writes the history as JSON lines.
      *
-     * @param file where to; what was there is replaced
-     * @throws IOException if it cannot be written
+     * @param file the file, which is replaced if it exists
+     * @throws IOException if the file cannot be written
      */
     public void write(Path file) throws IOException {
         try (BufferedWriter lines = Files.newBufferedWriter(file)) {

@@ -26,7 +26,9 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Turns operations into lines of JSON and back. Strict: a misspelt member must not become a missing one. */
+/**
+ * Converts operations to and from JSON lines. Parsing is strict, so that a misspelled field is not taken as missing.
+ */
 final class Json {
     static final String EXAMPLE = "{\"client\":\"c1\",\"op\":\"write\",\"key\":\"x\",\"input\":1,\"output\":null,"
             + "\"call_ns\":100,\"return_ns\":200,\"status\":\"ok\",\"index\":7}";
@@ -34,7 +36,7 @@ final class Json {
     private static final List<String> MEMBERS =
             List.of("client", "op", "key", "input", "output", "call_ns", "return_ns", "status", "index");
 
-    /** 1e999999999 is short to write; as a whole number it would fill the memory. */
+    /** Bounds the expansion of exponents: as an integer, 1e999999999 would exhaust the heap. */
     private static final int ZEROS_MAX = 1_000;
 
     private static final ObjectMapper MAPPER = JsonMapper.builder()
@@ -52,7 +54,7 @@ final class Json {
         return value == null ? NullNode.getInstance() : MAPPER.valueToTree(value);
     }
 
-    /** A copy in which equal numbers are equal nodes: Jackson takes 5 as int and 5 as long for two values. */
+    /** Returns a copy in which equal numbers are equal nodes. Jackson treats the int 5 and the long 5 as different. */
     static JsonNode canonical(@Nullable JsonNode value) {
         if (value == null || value.isMissingNode() || value.isNull()) {
             return NullNode.getInstance();
@@ -106,7 +108,7 @@ final class Json {
         try {
             return MAPPER.writeValueAsString(line);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("A tree of JSON could not be written.", e);
+            throw new IllegalStateException("A JSON tree could not be written.", e);
         }
     }
 
@@ -118,12 +120,12 @@ final class Json {
             throw unfit("it is not JSON: " + e.getOriginalMessage(), e);
         }
         if (!tree.isObject()) {
-            throw unfit("it is no JSON object", null);
+            throw unfit("it is not a JSON object", null);
         }
         for (Iterator<String> names = tree.fieldNames(); names.hasNext(); ) {
             String name = names.next();
             if (!MEMBERS.contains(name)) {
-                throw unfit("\"" + name + "\" is none of its members", null);
+                throw unfit("\"" + name + "\" is an unknown field", null);
             }
         }
         Status status = status(text(tree, "status", null));
@@ -162,7 +164,7 @@ final class Json {
             return otherwise;
         }
         if (!value.isTextual()) {
-            throw unfit(wrong(name, value, "a text"), null);
+            throw unfit(wrong(name, value, "a string"), null);
         }
         return value.textValue();
     }
@@ -173,7 +175,7 @@ final class Json {
             return otherwise;
         }
         if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-            throw unfit(wrong(name, value, "a whole number of 64 bits"), null);
+            throw unfit(wrong(name, value, "a 64-bit integer"), null);
         }
         return value.longValue();
     }
@@ -184,7 +186,7 @@ final class Json {
 
     private static UnfitException unfit(String why, @Nullable Exception cause) {
         return new UnfitException(
-                "This is not an operation: " + why + ". Expected is one JSON object per line, such as " + EXAMPLE + ".",
+                "This is not an operation: " + why + ". Expected one JSON object per line, such as " + EXAMPLE + ".",
                 cause);
     }
 

@@ -1,9 +1,9 @@
 package io.murmuration.testkit.history;
 
 /**
- * Which operations have taken effect so far, as bits. Changed in place; its {@link #image} is small: operations take
- * effect nearly in the order of their calls, so the set is a long run of ones with few gaps. Operations of unknown
- * outcome would tear many into it and have bits of their own.
+ * A mutable bit set of the operations that are linearized so far. Its {@link #image} is small, because operations take
+ * effect roughly in call order and the set is a long run of ones with few gaps. Operations with an unknown outcome
+ * would add many gaps, so they have separate bits.
  */
 final class LinearizedSet {
     private final int answered;
@@ -60,8 +60,8 @@ final class LinearizedSet {
     }
 
     /**
-     * Two sets of one search are equal if and only if their images are. Only words with a gap are in it: behind one
-     * operation that stays open for long there are thousands without.
+     * Returns a compact form; two sets of one search are equal if and only if their images are. It stores only words
+     * with a gap, because thousands of full words can follow one long-running operation.
      */
     long[] image() {
         int gaps = 0;

@@ -3,49 +3,49 @@ package io.murmuration.testkit.history;
 import java.util.Optional;
 
 /**
- * The object that the replicas together pretend to be, as one plain sequential program. Without side effects; called by
- * one thread.
+ * The sequential specification against which a history is checked. Implementations must have no side effects, and are
+ * called from one thread.
  *
- * <p>A model may hold many objects that know nothing of each other, told apart by {@link #key}. They are judged one by
- * one, which is as strict and much faster: linearizability is a local property (Herlihy and Wing 1990, theorem 1).
+ * <p>A model may consist of many independent objects, identified by {@link #key}. Checking them separately is as strict
+ * and much faster, because linearizability is a local property (Herlihy and Wing 1990, theorem 1).
  *
  * @param <S> the state of one object: an immutable value with {@code equals}, {@code hashCode} and {@code toString}
  * @since 0.1.0
  */
 public interface Model<S> {
     /**
-     * The state before the first operation.
+     * Returns the state before the first operation.
      *
-     * @return the same for each key
+     * @return the initial state, which is the same for every key
      */
     S initial();
 
     /**
-     * Lets an operation take effect. Depends on nothing but the state and the operation's op, key, input, status and
-     * output; in particular not on its client or its times.
+     * Applies an operation and checks its answer. The result may depend only on the state and the operation's op, key,
+     * input, status and output, and not on its client or times.
      *
-     * @param state the state right before
-     * @param operation an operation that is {@link Operation.Status#OK OK}, whose answer must be the one that this
-     *     state gives, or {@link Operation.Status#UNKNOWN UNKNOWN}, which was not answered and always may take effect
-     * @return the state right after, equal to the one before if the operation changes nothing; empty if the answer does
-     *     not fit
-     * @throws IllegalArgumentException if the model does not know such an operation
+     * @param state the state before the operation
+     * @param operation an {@link Operation.Status#OK OK} operation, whose answer must match this state, or an
+     *     {@link Operation.Status#UNKNOWN UNKNOWN} one, which has no answer and may always take effect
+     * @return the state after the operation, equal to the given one if nothing changes; empty if the answer does not
+     *     match
+     * @throws IllegalArgumentException if the model does not support the operation
      */
     Optional<S> step(S state, Operation operation);
 
     /**
-     * Whether an operation of this kind never changes the state, whatever the state is.
+     * Returns whether operations of this kind leave every state unchanged.
      *
      * @param operation any operation
-     * @return true for a read; false for a write, one that was rejected included
+     * @return true for a read; false for a write, even if it was rejected
      */
     boolean readsOnly(Operation operation);
 
     /**
-     * Which of the model's objects the operation is about.
+     * Returns the partition of an operation, which identifies the object that it accesses.
      *
      * @param operation any operation
-     * @return the name of a partition; the operation's own key by default
+     * @return the partition's name; by default, the operation's key
      */
     default String key(Operation operation) {
         return operation.key();

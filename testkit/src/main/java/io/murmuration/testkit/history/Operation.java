@@ -5,23 +5,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation as its client saw it: what it asked, what it was answered, and when. Immutable; the values are copied,
- * and equal numbers are made equal whatever type they came in, so that 5 read from a file equals 5 from a program.
- * Decimals keep all their digits.
+ * An operation as its client observed it: the request, the answer and their times. Immutable. Values are copied and
+ * numbers are normalized, so a 5 read from a file equals a 5 of any Java type. Decimals keep all their digits.
  *
- * <p>All times come from one clock, in nanoseconds from any origin. A retry with the same serial or payment id is part
- * of the operation that it retries: from the first call to the answer that counts.
+ * <p>All times are nanoseconds on one clock, with any origin. Record an operation and its retries (those with the same
+ * sequence number or request id) as one operation, from the first call to the final answer.
  *
- * @param client who asked; for the words only
- * @param op what was asked, a name that the model knows: {@code read}, {@code transfer}
- * @param key the object that was asked, for models with one object per key; may be empty
- * @param input the question's values; JSON null if there are none
- * @param output the answer's values; JSON null if there are none or the answer is not known
- * @param callNanos when it was called
- * @param returnNanos when it was answered, not before it was called; {@code Long.MAX_VALUE} if its outcome is unknown,
- *     whatever was given
- * @param status what the client knows of its outcome
- * @param index the log index at which it took effect or whose state it read; 0 if not known
+ * @param client the caller's name, used only in reports
+ * @param op an operation name that the model knows, such as {@code read} or {@code transfer}
+ * @param key the target object, for models with one object per key; may be empty
+ * @param input the request's values; JSON null if there are none
+ * @param output the answer's values; JSON null if there are none or the answer is unknown
+ * @param callNanos the time of the call
+ * @param returnNanos the time of the answer, not before the call; always set to {@code Long.MAX_VALUE} if the outcome
+ *     is unknown
+ * @param status the outcome as known to the client
+ * @param index the log index at which it took effect or read the state; 0 if unknown
  * @since 0.1.0
  */
 public record Operation(
@@ -37,17 +36,17 @@ public record Operation(
 
     private static final int VALUE_CHARACTERS_MAX = 120;
 
-    /** What a client knows of an operation's outcome. */
+    /** An operation's outcome as known to its client. */
     public enum Status {
-        /** It took effect, and this is the answer. A rejection by the machine is an answer too. */
+        /** The operation took effect and was answered. A rejection by the state machine is also an answer. */
         OK,
-        /** It surely had no effect and never will have. */
+        /** The operation had no effect and never will. */
         FAIL,
-        /** It may take effect at any time after its call, or never. */
+        /** The operation may take effect at any time after its call, or never. */
         UNKNOWN
     }
 
-    /** Checks the times and copies the values. */
+    /** Validates the times and the index, and copies the values. */
     public Operation {
         Objects.requireNonNull(client, "client");
         Objects.requireNonNull(op, "op");
@@ -63,21 +62,21 @@ public record Operation(
         }
         if (index < 0) {
             throw new IllegalArgumentException("The " + op + " of client " + client + " has the index " + index
-                    + "; log indices begin at 1, and 0 says that it is not known.");
+                    + "; log indices begin at 1, and 0 means unknown.");
         }
     }
 
     /**
-     * An operation that was answered.
+     * Creates an operation that was answered.
      *
-     * @param client who asked
-     * @param op what was asked
-     * @param key the object that was asked; may be empty
-     * @param input the question's values, as {@link #json} takes them
-     * @param output the answer's values, as {@link #json} takes them
-     * @param callNanos when it was called
-     * @param returnNanos when it was answered
-     * @param index the log index at which it took effect or whose state it read; 0 if not known
+     * @param client the caller's name
+     * @param op the operation's name
+     * @param key the target object; may be empty
+     * @param input the request's values, in a form that {@link #json} accepts
+     * @param output the answer's values, in a form that {@link #json} accepts
+     * @param callNanos the time of the call
+     * @param returnNanos the time of the answer
+     * @param index the log index at which it took effect or read the state; 0 if unknown
      * @return the operation
      */
     public static Operation ok(
@@ -93,14 +92,14 @@ public record Operation(
     }
 
     /**
-     * An operation that surely had no effect.
+     * Creates an operation that certainly had no effect.
      *
-     * @param client who asked
-     * @param op what was asked
-     * @param key the object that was asked; may be empty
-     * @param input the question's values, as {@link #json} takes them
-     * @param callNanos when it was called
-     * @param returnNanos when it was known to have failed
+     * @param client the caller's name
+     * @param op the operation's name
+     * @param key the target object; may be empty
+     * @param input the request's values, in a form that {@link #json} accepts
+     * @param callNanos the time of the call
+     * @param returnNanos the time at which the failure was known
      * @return the operation
      */
     public static Operation fail(
@@ -109,13 +108,13 @@ public record Operation(
     }
 
     /**
-     * An operation whose outcome is not known: its time ran out, or the run ended before its answer.
+     * Creates an operation with an unknown outcome, because it timed out or the run ended before its answer.
      *
-     * @param client who asked
-     * @param op what was asked
-     * @param key the object that was asked; may be empty
-     * @param input the question's values, as {@link #json} takes them
-     * @param callNanos when it was called
+     * @param client the caller's name
+     * @param op the operation's name
+     * @param key the target object; may be empty
+     * @param input the request's values, in a form that {@link #json} accepts
+     * @param callNanos the time of the call
      * @return the operation
      */
     public static Operation unknown(String client, String op, String key, @Nullable Object input, long callNanos) {
@@ -123,19 +122,19 @@ public record Operation(
     }
 
     /**
-     * Makes a JSON value.
+     * Converts a value to JSON.
      *
-     * @param value a text, number, boolean, list, map, record or JSON tree; null becomes JSON null
+     * @param value a string, number, boolean, list, map, record or JSON tree; null becomes JSON null
      * @return the value as a tree
-     * @throws IllegalArgumentException if it has no form in JSON
+     * @throws IllegalArgumentException if the value has no JSON representation
      */
     public static JsonNode json(@Nullable Object value) {
         return Json.tree(value);
     }
 
     /**
-     * Whether this operation was over when the other one was called, so that every observer must see them in this
-     * order. At the same nanosecond they count as concurrent.
+     * Returns whether this operation returned before the other was called, so that every valid order puts it first.
+     * Operations that meet at the same nanosecond are concurrent.
      *
      * @param other another operation
      * @return true if this one must come first
@@ -145,26 +144,27 @@ public record Operation(
     }
 
     /**
-     * Reads an operation from one line.
+     * Parses an operation from a JSON line.
      *
-     * @param line a JSON object as {@link #toJson} writes it
+     * @param line a JSON object in the format of {@link #toJson}
      * @return the operation
-     * @throws IllegalArgumentException if the line is none; the message says what is wrong with it and what is expected
+     * @throws IllegalArgumentException if the line is not a valid operation; the message gives the problem and the
+     *     expected format
      */
     public static Operation ofJson(String line) {
         return Json.operation(line);
     }
 
     /**
-     * The operation as one line of JSON.
+     * Formats the operation as a JSON line.
      *
-     * @return an object without a line break
+     * @return a JSON object without line breaks
      */
     public String toJson() {
         return Json.line(this);
     }
 
-    /** The operation as a person reads it. */
+    /** Formats the operation for reports. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(client).append(": ").append(op);

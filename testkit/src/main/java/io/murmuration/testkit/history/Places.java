@@ -6,10 +6,10 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** At which log index each operation took effect, as the answers claim and, where given, the applied log says. */
+/** Assigns each operation the log index at which it took effect, from the answers and the applied log, if given. */
 final class Places {
     private final List<Operation> operations;
-    /** By position; 0 for what took no effect, or nobody knows where. */
+    /** Indexed by position; 0 if the operation had no effect or its index is unknown. */
     private final long[] indices;
 
     private final BitSet writes = new BitSet();
@@ -51,8 +51,8 @@ final class Places {
         return writes.get(position);
     }
 
-    /** Whether it took effect at a place that is not known, or may have. */
-    boolean isAdrift(int position) {
+    /** Whether the operation took effect, or may have, at an unknown index. */
+    boolean hasUnknownIndex(int position) {
         if (indices[position] > 0) {
             return false;
         }
@@ -63,7 +63,7 @@ final class Places {
         };
     }
 
-    /** The operations that have a place, lowest index first, a write before the reads of its index. */
+    /** The operations with a known index, in index order, with a write before the reads at its index. */
     int[] inOrder() {
         return order;
     }
@@ -88,7 +88,8 @@ final class Places {
                 continue;
             }
             if (before >= 0 && indices[before] == indices[position]) {
-                violations.add("Two writes claim index " + indices[position] + ", where one can have taken effect: "
+                violations.add("Two writes claim index " + indices[position] + ", where only one can have taken"
+                        + " effect: "
                         + operation(before) + "; " + operation(position) + ".");
             }
             before = position;
@@ -103,7 +104,7 @@ final class Places {
             int position = log.position(entry);
             if (position >= size()) {
                 throw new IllegalArgumentException("The applied log has the operation at position " + position
-                        + " of a history of " + size() + "; give both of one run.");
+                        + " of a history of " + size() + "; pass a log and a history from the same run.");
             }
             Operation operation = operation(position);
             if (index == before) {
@@ -115,9 +116,10 @@ final class Places {
                         + " and again at index " + index + ": " + operation + ".");
             } else if (operation.status() == Status.FAIL) {
                 violations.add("The applied log has at index " + index
-                        + " an operation that was said to have failed, surely without effect: " + operation + ".");
+                        + " an operation that was reported as failed without effect: " + operation + ".");
             } else if (operation.status() == Status.OK && operation.index() != 0 && operation.index() != index) {
-                violations.add("The applied log has this operation at index " + index + ", not where its answer says: "
+                violations.add("The applied log has this operation at index " + index + ", not at the index in its"
+                        + " answer: "
                         + operation + ".");
             }
             if (!applied.get(position) && operation.status() != Status.FAIL) {
@@ -138,7 +140,7 @@ final class Places {
         }
     }
 
-    /** If a returned before b was called, a's index is not above b's, and below it if b is a write. */
+    /** If a returned before b was called, a's index must not exceed b's, and must be lower if b is a write. */
     void checkRealTime(Violations violations) {
         int[] returned = PositionSort.all(times(true));
         int next = 0;
@@ -173,7 +175,7 @@ final class Places {
         String what = isWrite(position)
                 ? "This write took effect at index " + indices[position] + ", not above index "
                 : "Stale read: this operation saw the state at index " + indices[position] + ", below index ";
-        return what + indices[earlier] + " of one that was over before it was called: " + operation(position)
-                + "; over before: " + operation(earlier) + ".";
+        return what + indices[earlier] + " of an operation that returned before it was called: " + operation(position)
+                + "; earlier operation: " + operation(earlier) + ".";
     }
 }

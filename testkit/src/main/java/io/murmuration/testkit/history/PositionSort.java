@@ -1,6 +1,6 @@
 package io.murmuration.testkit.history;
 
-/** Sorts positions by a number each, without an object per position: a stable merge sort, n log n at worst. */
+/** Sorts positions by a long key without boxing. A stable merge sort, O(n log n) at worst. */
 final class PositionSort {
     private PositionSort() {}
 
@@ -13,7 +13,7 @@ final class PositionSort {
         return by(keys, positions);
     }
 
-    /** These positions, lowest key first; equal keys stay in order. The array that is given is used up. */
+    /** Sorts the given positions by key, stably. Overwrites the given array. */
     static int[] by(long[] keys, int[] positions) {
         int[] from = positions;
         int[] to = new int[positions.length];

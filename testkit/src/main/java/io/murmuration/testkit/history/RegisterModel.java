@@ -5,19 +5,19 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import java.util.Optional;
 
 /**
- * One register per key, which holds a JSON value, at first null.
+ * Models one register per key, which holds a JSON value and starts as null.
  *
  * <ul>
  *   <li>{@code read}: the output is the value
- *   <li>{@code write}: the input is the new value; the output is not looked at
+ *   <li>{@code write}: the input is the new value, and the output is ignored
  *   <li>{@code cas}: the input is {@code {"from":1,"to":2}}; the output is {@code true} if the value was {@code from}
- *       and now is {@code to}, {@code false} if it was another and still is
+ *       and is now {@code to}, and {@code false} if it was different and is unchanged
  * </ul>
  *
  * @since 0.1.0
  */
 public final class RegisterModel implements Model<JsonNode> {
-    /** Registers that hold null. */
+    /** Creates the model. */
     public RegisterModel() {}
 
     @Override

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Carries out the operations in the order of their indices, each partition on its own. What comes after a wrong answer
- * in a partition is not looked at: one fault would be reported as many.
+ * Replays the operations on the model in index order, each partition separately. A partition's replay stops at its
+ * first wrong answer, so that one bug is not reported many times.
  *
  * @param <S> the model's state
  */
@@ -35,7 +35,7 @@ final class Replay<S> {
 
     void run(Violations violations) {
         for (int position = 0; position < places.size(); position++) {
-            if (places.isAdrift(position)) {
+            if (places.hasUnknownIndex(position)) {
                 partition(places.operation(position)).leftToSearch = true;
             }
         }
@@ -59,7 +59,7 @@ final class Replay<S> {
             partition.broken = true;
             String last = partition.lastWrite < 0
                     ? "nothing was written before"
-                    : "the last write before is " + places.operation(partition.lastWrite);
+                    : "the last write before it is " + places.operation(partition.lastWrite);
             violations.add("Wrong answer in partition \"" + model.key(operation) + "\": " + operation
                     + ". At its index the state is " + Violations.shortened(partition.state) + ", and " + last + ".");
             return;

@@ -12,14 +12,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for an order of one partition's operations that respects real time and gives every answer (Wing and Gong
- * 1993), which visits no pair of linearized set and state twice (Lowe 2017). Changed in place; used once, by one
- * thread.
+ * Searches for an order of one partition's operations that respects real time and produces every answer (Wing and Gong
+ * 1993). It never visits a pair of linearized set and state twice (Lowe 2017). Single use. Not thread-safe.
  *
- * <p>Two more steps keep it small, and neither can change its outcome. An answered read that fits here takes effect
- * here, without a second try elsewhere: whatever order there is, moving the read here leaves every other answer as it
- * was. (That does not hold for a write that changes nothing here: later it might.) Of unknown operations that ask the
- * same, the one that was called first goes first, and none is spent where it changes nothing.
+ * <p>Two pruning rules shrink the search without changing its result. First, an answered read that matches the current
+ * state is linearized at once and not tried elsewhere, because moving it here changes no other answer in any order.
+ * This does not hold for a write that changes nothing here, since it might later. Second, identical unknown operations
+ * are linearized in call order, and never where they change nothing.
  *
  * @param <S> the model's state
  */
@@ -27,11 +26,11 @@ final class Search<S> {
     private static final int STOP = -2;
 
     private final Model<S> model;
-    /** Answered ones first, then unknown ones; each in the order of their calls. */
+    /** Answered operations first, then unknown ones, each in call order. */
     private final List<Operation> operations;
 
     private final int answered;
-    /** For an unknown operation the one before it that asks the same; -1 if there is none. */
+    /** For each unknown operation, the previous identical one; -1 if there is none. */
     private final int[] twins;
 
     private final EventList events;
@@ -91,7 +90,7 @@ final class Search<S> {
                         .toArray());
     }
 
-    /** What failed had no effect, and a read without an answer says nothing. */
+    /** Drops failed operations and unanswered reads, which constrain nothing, and sorts the rest. */
     private static List<Operation> inOrder(Model<?> model, List<Operation> partition) {
         return partition.stream()
                 .filter(each ->
@@ -112,7 +111,7 @@ final class Search<S> {
         return found;
     }
 
-    /** Searches until an order is found, there surely is none, or the budget is spent. */
+    /** Searches until it finds an order, excludes all orders, or exhausts the budget. */
     Verdict.Kind run(Budget budget) {
         int event = events.first();
         while (open > 0) {
@@ -127,7 +126,7 @@ final class Search<S> {
         return Verdict.Kind.LINEARIZABLE;
     }
 
-    /** Lets an operation take effect now, if it may, and says which event to look at next. */
+    /** Linearizes an operation here if possible, and returns the next event to examine. */
     private int takeEffect(int id) {
         boolean unknown = id >= answered;
         if (unknown && twins[id] >= 0 && !linearized.contains(twins[id])) {
@@ -153,7 +152,7 @@ final class Search<S> {
         return events.first();
     }
 
-    /** No operation fits any more before this return: undoes the last choice, and says which event comes after it. */
+    /** Backtracks when no operation fits before this return: undoes the last choice and returns the event after it. */
     private int goBack(int stuckEvent) {
         rememberIfLongest(stuckEvent);
         while (depth > 0) {
@@ -185,7 +184,7 @@ final class Search<S> {
         stuckAt = stuckEvent;
     }
 
-    /** The longest order that was found to be possible before no operation fitted any more. */
+    /** The longest valid partial order that was found. */
     List<Operation> longestOrder() {
         return Arrays.stream(longest, 0, Math.max(0, longestDepth))
                 .mapToObj(operations::get)

@@ -13,13 +13,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides by search whether a history is linearizable: whether there is an order of its operations, each between its
- * call and its return, in which a single copy of the object gives every answer. Needs no indices. Exact: it never says
- * LINEARIZABLE or VIOLATED without having found an order or excluded all; what takes too long is UNDECIDED.
+ * Checks a history for linearizability by search. It looks for an order of the operations, each between its call and
+ * its return, in which the model produces every answer. It needs no log indices. The result is exact: LINEARIZABLE
+ * means that an order was found, VIOLATED that all orders were excluded, and UNDECIDED that a limit was reached.
  *
- * <p>The time grows with the number of operations that are open at once, at worst exponentially (Gibbons and Korach
- * 1997: the problem is NP-complete), and hardly with the length of the history. {@link WitnessChecker} has no such bad
- * cases. Without side effects; the caller's thread does all the work.
+ * <p>The time grows with the number of concurrent operations, exponentially at worst (the problem is NP-complete:
+ * Gibbons and Korach 1997), and only slightly with the length of the history. {@link WitnessChecker} has no such worst
+ * case. The check runs on the calling thread and has no side effects.
  *
  * @since 0.1.0
  */
@@ -28,17 +28,21 @@ public final class SearchChecker {
     private static final int OPEN_SHOWN = 5;
 
     /**
-     * How far a search goes.
+     * The limits of a search.
      *
-     * @param visitsMax how many pairs of linearized set and state are visited per partition; each takes about 150
-     *     bytes, and a bit more for each unknown write
-     * @param time how long the whole check may take
+     * @param visitsMax the maximum number of visited pairs of linearized set and state per partition; each takes about
+     *     150 bytes, plus a bit for each unknown write
+     * @param time the time limit of the whole check
      */
     public record Limits(int visitsMax, Duration time) {
         /** A million visits and one minute. */
         public static final Limits DEFAULT = new Limits(1_000_000, Duration.ofMinutes(1));
 
-        /** Checks each component. */
+        /**
+         * Validates the limits.
+         *
+         * @throws IllegalArgumentException if a limit is not positive
+         */
         public Limits {
             if (visitsMax <= 0 || time.isNegative() || time.isZero()) {
                 throw new IllegalArgumentException("A search of " + visitsMax + " visits and " + time
@@ -52,10 +56,10 @@ public final class SearchChecker {
     /**
      * Checks all partitions within {@link Limits#DEFAULT}.
      *
-     * @param history what was observed
-     * @param model what should have been observed
-     * @return the verdict
+     * @param history the observed operations
+     * @param model the sequential specification
      * @param <S> the model's state
+     * @return the verdict
      */
     public static <S> Verdict check(History history, Model<S> model) {
         return check(history, model, Limits.DEFAULT);
@@ -64,31 +68,31 @@ public final class SearchChecker {
     /**
      * Checks all partitions.
      *
-     * @param history what was observed
-     * @param model what should have been observed
-     * @param limits how far to search
-     * @return the verdict
+     * @param history the observed operations
+     * @param model the sequential specification
+     * @param limits the limits of the search
      * @param <S> the model's state
+     * @return the verdict
      */
     public static <S> Verdict check(History history, Model<S> model, Limits limits) {
         return check(partitions(history, model, null), model, limits);
     }
 
     /**
-     * Checks some partitions, such as those that {@link WitnessChecker} left undecided.
+     * Checks the given partitions, such as those that {@link WitnessChecker} left undecided.
      *
-     * @param history what was observed
-     * @param model what should have been observed
-     * @param limits how far to search
-     * @param keys the names of the partitions, as the model gives them
-     * @return the verdict on these partitions
+     * @param history the observed operations
+     * @param model the sequential specification
+     * @param limits the limits of the search
+     * @param keys the partitions' names, as returned by {@link Model#key}
      * @param <S> the model's state
+     * @return the verdict on these partitions
      */
     public static <S> Verdict check(History history, Model<S> model, Limits limits, Collection<String> keys) {
         return check(partitions(history, model, new HashSet<>(keys)), model, limits);
     }
 
-    /** In the order of their first operations, so that the same history gives the same words. */
+    /** Keeps the partitions in order of first appearance, so that a history always produces the same report. */
     private static <S> Map<String, List<Operation>> partitions(
             History history, Model<S> model, @Nullable Set<String> keys) {
         Map<String, List<Operation>> partitions = new LinkedHashMap<>();
@@ -127,7 +131,7 @@ public final class SearchChecker {
     }
 
     private static String gaveUp(List<String> undecided, Limits limits) {
-        return "The search was given up after " + String.format(Locale.ROOT, "%,d", limits.visitsMax()) + " visits or "
+        return "The search gave up after " + String.format(Locale.ROOT, "%,d", limits.visitsMax()) + " visits or "
                 + limits.time().toMillis()
                 + " ms, with no order found and none excluded, in " + undecided.size() + " partitions: "
                 + Violations.some(undecided) + ". Record fewer concurrent operations per partition, raise the limits, "
@@ -138,9 +142,7 @@ public final class SearchChecker {
         List<Operation> order = search.longestOrder();
         StringBuilder text = new StringBuilder("Partition \"" + key + "\" is not linearizable: no order of its "
                 + partition.size() + " operations respects real time and gives every answer.\n");
-        text.append("  The longest order that is possible has ")
-                .append(order.size())
-                .append(" of them");
+        text.append("  The longest valid order has ").append(order.size()).append(" of them");
         text.append(order.isEmpty() ? ".\n" : order.size() > LAST_SHOWN ? "; the last are\n" : ":\n");
         for (int i = Math.max(0, order.size() - LAST_SHOWN); i < order.size(); i++) {
             text.append("    ").append(i + 1).append(". ").append(order.get(i)).append('\n');
@@ -157,16 +159,16 @@ public final class SearchChecker {
         return text.toString();
     }
 
-    /** What else could have taken effect before the misfit returned, had it fitted. */
+    /** Describes the other operations that were called before the misfit returned and are not in the order. */
     private static String others(List<Operation> partition, List<Operation> order, Operation misfit) {
         Set<Operation> done = new HashSet<>(order);
         List<Operation> open = partition.stream()
                 .filter(each -> !each.equals(misfit) && !done.contains(each) && !misfit.precedes(each))
                 .toList();
         if (open.isEmpty()) {
-            return "no other operation was open then.";
+            return "no other operation was in flight.";
         }
-        StringBuilder text = new StringBuilder("none of those that were open then can come before it:");
+        StringBuilder text = new StringBuilder("none of the operations in flight can come before it:");
         for (Operation each : open.subList(0, Math.min(OPEN_SHOWN, open.size()))) {
             text.append("\n    - ").append(each);
         }

@@ -2,7 +2,7 @@ package io.murmuration.testkit.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** What the models read from inputs and outputs. */
+/** Reads and validates the inputs and outputs of operations for the models. */
 final class Values {
     private Values() {}
 
@@ -12,7 +12,7 @@ final class Values {
 
     static long number(Operation operation, JsonNode value, String what) {
         if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-            throw new IllegalArgumentException(what + " of this operation must be a whole number: " + operation + ".");
+            throw new IllegalArgumentException(what + " of this operation must be an integer: " + operation + ".");
         }
         return value.longValue();
     }
@@ -21,7 +21,7 @@ final class Values {
         JsonNode value = operation.input().get(member);
         if (value == null) {
             throw new IllegalArgumentException(
-                    "The input of this operation must have a member \"" + member + "\": " + operation + ".");
+                    "The input of this operation must have a field \"" + member + "\": " + operation + ".");
         }
         return value;
     }
@@ -30,7 +30,7 @@ final class Values {
         JsonNode value = operation.input().path(member);
         if (!value.isTextual()) {
             throw new IllegalArgumentException(
-                    "The input of this operation must have a text \"" + member + "\": " + operation + ".");
+                    "The input of this operation must have a string field \"" + member + "\": " + operation + ".");
         }
         return value.textValue();
     }

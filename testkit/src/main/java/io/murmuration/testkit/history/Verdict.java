@@ -3,34 +3,34 @@ package io.murmuration.testkit.history;
 import java.util.List;
 
 /**
- * What a checker found.
+ * The result of a linearizability check.
  *
- * @param kind whether the history may be trusted
- * @param explanation sentences: what was violated, by which operations; what remains to be decided; or how much was
- *     checked
+ * @param kind whether the history is linearizable
+ * @param explanation a description of the violations and their operations, of what remains undecided, or of how much
+ *     was checked
  * @param undecided the partitions that were not decided, sorted; never empty if the kind is {@link Kind#UNDECIDED}
  * @since 0.1.0
  */
 public record Verdict(Kind kind, String explanation, List<String> undecided) {
     /** The three verdicts. */
     public enum Kind {
-        /** One order of all operations, in real time, gives every answer. */
+        /** There is an order of all operations that respects real time and produces every answer. */
         LINEARIZABLE,
-        /** There is no such order, or the indices of the answers are not one: a fault was found. */
+        /** There is no valid order, or the order given by the answers' indices is invalid. */
         VIOLATED,
-        /** Nothing wrong was found, and some partitions could not be decided. */
+        /** No violation was found, but some partitions could not be decided. */
         UNDECIDED
     }
 
-    /** Copies the list. */
+    /** Copies and sorts the list. */
     public Verdict {
         undecided = undecided.stream().sorted().toList();
     }
 
     /**
-     * Lets a test fail unless the history is linearizable.
+     * Asserts that the history is linearizable.
      *
-     * @throws AssertionError with the explanation
+     * @throws AssertionError with the explanation, if the verdict is VIOLATED or UNDECIDED
      */
     public void requireLinearizable() {
         if (kind != Kind.LINEARIZABLE) {

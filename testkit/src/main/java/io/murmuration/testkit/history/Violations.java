@@ -3,7 +3,7 @@ package io.murmuration.testkit.history;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects what was found wrong, the first ten of it in words. */
+/** Counts violations, and keeps the descriptions of the first ten. */
 final class Violations {
     private static final int SHOWN = 10;
     private static final int CHARACTERS_MAX = 500;
@@ -28,7 +28,7 @@ final class Violations {
         return String.join("\n", first) + more;
     }
 
-    /** The first names of a list. */
+    /** Formats the first names in sorted order, and counts the rest. */
     static String some(List<String> names) {
         List<String> sorted = names.stream().sorted().toList();
         return sorted.size() <= SHOWN
@@ -36,7 +36,7 @@ final class Violations {
                 : String.join(", ", sorted.subList(0, SHOWN)) + " and " + (sorted.size() - SHOWN) + " more";
     }
 
-    /** A state as far as a person wants to read it. */
+    /** Formats a state, truncated for reports. */
     static String shortened(Object state) {
         String text = state.toString();
         return text.length() <= CHARACTERS_MAX ? text : text.substring(0, CHARACTERS_MAX) + "...";

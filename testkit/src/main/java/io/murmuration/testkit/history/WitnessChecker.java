@@ -3,25 +3,24 @@ package io.murmuration.testkit.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a history by its <em>witness</em>: the log index that each answer carries claims an order, and that order is
- * checked. Near-linear, for millions of operations; stricter than linearizability, since the indices must be true as
- * well.
+ * Checks a history for linearizability with a <em>witness</em>: the order given by the log indices in the answers. It
+ * takes O(n log n) time, so it handles millions of operations. It is stricter than linearizability, because the indices
+ * must also be correct:
  *
  * <ol>
- *   <li>Real time: if one operation returned before another was called, its index is not above the other's, and is
- *       below it if the other one is a write.
- *   <li>Each write has an index of its own.
- *   <li>Carried out one by one, lowest index first, and a read after the write of its index, the model gives every
- *       answer.
- *   <li>With an {@link AppliedLog}, that log is what is carried out: each acknowledged write is in it once and at its
- *       index, nothing that failed is in it, and nothing is in it twice. An unknown write may be in it, at an index
- *       that its call allows.
+ *   <li>If one operation returned before another was called, its index does not exceed the other's, and is lower if the
+ *       other is a write.
+ *   <li>No two writes have the same index.
+ *   <li>The model produces every answer when the operations are replayed in index order, with reads after the write at
+ *       their index.
+ *   <li>If an {@link AppliedLog} is given, that log is replayed. It contains each acknowledged write at its index, no
+ *       failed operation and no duplicates. It may contain an unknown write, at an index consistent with its call time.
  * </ol>
  *
- * <p>All indices must be of one log: give each group a history of its own. Without an applied log nobody knows where an
- * unknown write took effect. Its partition is then not replayed but left to {@link SearchChecker}, as is one with an
- * answer that carries no index; the verdict is UNDECIDED and names them. Without side effects; the caller's thread does
- * all the work.
+ * <p>All indices must come from one log, so keep one history per group. Without an applied log, the index of an unknown
+ * write cannot be determined. A partition with such a write, or with an answer that has no index, is not replayed: the
+ * verdict is UNDECIDED and lists it for {@link SearchChecker}. The check runs on the calling thread and has no side
+ * effects.
  *
  * @since 0.1.0
  */
@@ -31,24 +30,24 @@ public final class WitnessChecker {
     /**
      * Checks the answers against each other.
      *
-     * @param history what was observed
-     * @param model what should have been observed
-     * @return the verdict
+     * @param history the observed operations
+     * @param model the sequential specification
      * @param <S> the model's state
+     * @return the verdict
      */
     public static <S> Verdict check(History history, Model<S> model) {
         return judge(history, model, null);
     }
 
     /**
-     * Checks the answers against what a replica applied.
+     * Checks the answers against the log that a replica applied.
      *
-     * @param history what was observed
-     * @param model what should have been observed
-     * @param log what took effect, and where
-     * @return the verdict
-     * @throws IllegalArgumentException if the log names an operation that the history does not have
+     * @param history the observed operations
+     * @param model the sequential specification
+     * @param log the applied operations and their indices
      * @param <S> the model's state
+     * @return the verdict
+     * @throws IllegalArgumentException if the log refers to an operation that is not in the history
      */
     public static <S> Verdict check(History history, Model<S> model, AppliedLog log) {
         return judge(history, model, log);
@@ -64,11 +63,11 @@ public final class WitnessChecker {
             return new Verdict(Verdict.Kind.VIOLATED, violations.text(), replay.leftToSearch());
         }
         if (!replay.leftToSearch().isEmpty()) {
-            String left = "Left to the search are " + replay.leftToSearch().size() + " partitions: "
+            String left = "The search must decide " + replay.leftToSearch().size() + " partitions: "
                     + Violations.some(replay.leftToSearch()) + ". "
                     + (log == null
-                            ? "Each has a write whose outcome is unknown or an answer without an index; give the "
-                                    + "applied log to place such writes."
+                            ? "Each has a write whose outcome is unknown or an answer without an index; pass the"
+                                    + " applied log to place such writes."
                             : "Each has an answer without an index.");
             return new Verdict(Verdict.Kind.UNDECIDED, left, replay.leftToSearch());
         }

@@ -1,6 +1,6 @@
 /**
- * Judges from outside what clients were answered: is there one order of all operations, in real time, that gives every
- * answer? By search, or by the log indices that the answers carry.
+ * Linearizability checkers for histories of client operations. They search for a valid order, or verify the order given
+ * by the log indices in the answers.
  */
 @NullMarked
 package io.murmuration.testkit.history;

@@ -17,9 +17,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ports of 127.0.0.1 that nobody listens on. They lie below the range that the machine takes for outgoing connections,
- * so that none of those grabs a port between its release here and its use by a child, or while a killed child is away.
- * One JVM never gives out a port twice. Thread-safe.
+ * Finds free ports on 127.0.0.1. They lie below the ephemeral port range, so an outgoing connection cannot take one
+ * before a child binds it or while a killed child is down. A JVM never returns the same port twice. Thread-safe.
  *
  * @since 0.1.0
  */
@@ -35,15 +34,16 @@ public final class FreePorts {
     private FreePorts() {}
 
     /**
-     * Finds ports. All are held open at once and then released together, so that they differ.
+     * Finds distinct free ports. All are bound at once and then released together.
      *
-     * @param count how many, 1 to 100
+     * @param count the number of ports, 1 to 100
      * @return the ports
-     * @throws IllegalStateException if there are not enough
+     * @throws IllegalStateException if too few ports are free
+     * @throws IllegalArgumentException if the count is out of range
      */
     public static synchronized List<Integer> take(int count) {
         if (count < 1 || count > 100) {
-            throw new IllegalArgumentException("Asked for " + count + " ports; take 1 to 100.");
+            throw new IllegalArgumentException("Asked for " + count + " ports; request 1 to 100.");
         }
         int end = end();
         List<ServerSocket> held = new ArrayList<>();
@@ -68,18 +68,18 @@ public final class FreePorts {
         }
     }
 
-    /** The first port that is not given out: where the machine's range for outgoing connections begins. */
+    /** The exclusive upper bound of the ports, which is normally the start of the ephemeral range. */
     static int end() {
         int ephemeral = EPHEMERAL_UNLESS_KNOWN;
-        // In one read: such a file has no size, and what is read from it in a second go is empty.
+        // Read it in one call: this procfs file reports no size, and a second read returns nothing.
         try (InputStream range = Files.newInputStream(EPHEMERAL)) {
             ephemeral = Integer.parseInt(new String(range.readNBytes(64), StandardCharsets.US_ASCII)
                     .strip()
                     .split("\\s+", -1)[0]);
         } catch (IOException | NumberFormatException unknown) {
-            // Not Linux: what other systems take lies higher still.
+            // Not Linux. The ephemeral range of other systems starts even higher.
         }
-        // A machine that takes nearly all ports for outgoing connections leaves no room below: then luck must do.
+        // If the ephemeral range leaves no room below it, use ports inside it and accept the risk of a collision.
         return ephemeral >= LOWEST + ROOM ? Math.min(ephemeral, HIGHEST) : HIGHEST;
     }
 

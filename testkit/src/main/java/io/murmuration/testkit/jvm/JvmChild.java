@@ -10,14 +10,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The child's side of a {@link JvmNode}: tells the parent that it is ready, answers what it is asked on its standard
- * input, and ends at once when the parent is gone, since the parent's end closes that input. Thread-safe. Whatever else
- * the child prints does no harm as long as it prints whole lines.
+ * The child's side of a {@link JvmNode}. It reports readiness to the parent, answers requests from standard input, and
+ * halts the JVM as soon as the parent's exit closes that input. The child may print other output, as long as it prints
+ * whole lines. Thread-safe.
  *
  * @since 0.1.0
  */
 public final class JvmChild {
-    /** The exit code of a child whose parent is gone. */
+    /** The exit code of a child whose parent has exited. */
     public static final int PARENT_GONE = 86;
 
     static final String READY = "READY";
@@ -26,10 +26,10 @@ public final class JvmChild {
     private JvmChild() {}
 
     /**
-     * Answers the parent from now on, on a thread of its own, and ends this JVM when the parent is gone.
+     * Starts a thread that answers the parent's requests, and halts this JVM when the parent exits.
      *
-     * @param service what answers a request, in one line. A failed stage answers with {@code "!"} and the exception,
-     *     and so does a service that throws. Called by the reading thread, so it must not block
+     * @param service answers a request with one line. If it throws or its stage fails, the answer is {@code "!"}
+     *     followed by the exception. It runs on the reading thread, so it must not block
      */
     public static void serve(Function<String, ? extends CompletionStage<String>> service) {
         Thread reader = new Thread(() -> read(service), "parent");
@@ -37,14 +37,14 @@ public final class JvmChild {
         reader.start();
     }
 
-    /** Ends this JVM when the parent is gone; whatever the parent asks is refused. */
+    /** Halts this JVM when the parent exits, and refuses all requests until then. */
     public static void endWithParent() {
         serve(request ->
-                CompletableFuture.failedFuture(new IllegalStateException("This child answers nothing: " + request)));
+                CompletableFuture.failedFuture(new IllegalStateException("This child serves no requests: " + request)));
     }
 
     /**
-     * Tells the parent that this child can be used.
+     * Tells the parent that this child is ready.
      *
      * @param note one line for the parent; may be empty
      */
@@ -59,9 +59,9 @@ public final class JvmChild {
                 answer(line.substring(0, Math.max(space, 0)), line.substring(space + 1), service);
             }
         } catch (IOException e) {
-            System.err.println("The parent cannot be heard: " + e);
+            System.err.println("Cannot read from the parent: " + e);
         }
-        // Not an orderly shutdown: a parent that was killed takes its children with it.
+        // No graceful shutdown: the children of a killed parent must exit at once.
         Runtime.getRuntime().halt(PARENT_GONE);
     }
 
@@ -70,7 +70,7 @@ public final class JvmChild {
         try {
             answer = Objects.requireNonNull(service.apply(request), "The service returned no stage.");
         } catch (RuntimeException | Error failure) {
-            // An assertion, for example. This thread must go on: it is what notices that the parent is gone.
+            // For example, a failed assertion. This thread must survive, because it detects the parent's exit.
             answer = CompletableFuture.failedFuture(failure);
         }
         CompletableFuture<Void> printed = answer.handle((text, failure) -> failure == null ? text : "!" + failure)
@@ -81,12 +81,12 @@ public final class JvmChild {
         }
     }
 
-    /** Each side reads lines, and a line ends at either character. */
+    /** Removes line breaks. Both sides read lines, and either character ends one. */
     static String inOneLine(String text) {
         return text.replace('\n', ' ').replace('\r', ' ');
     }
 
-    /** In UTF-8, in which the parent reads: by itself a JVM prints in the charset of its locale. */
+    /** Prints in UTF-8, which the parent expects, instead of the locale's charset. */
     private static void print(String text) {
         byte[] line = (inOneLine(text) + "\n").getBytes(StandardCharsets.UTF_8);
         System.out.write(line, 0, line.length);

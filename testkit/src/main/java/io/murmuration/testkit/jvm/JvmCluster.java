@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Child JVMs with this JVM's class path, each with a folder of its own below one temporary folder. None outlives this
- * JVM: {@link #close} kills them, so does a shutdown hook, and a child whose parent was killed ends by itself
+ * Runs child JVMs with this JVM's class path, each with its own directory inside one temporary directory. No child
+ * outlives this JVM: {@link #close} and a shutdown hook kill them, and a child whose parent was killed exits by itself
  * ({@link JvmChild}). Thread-safe.
  *
  * <pre>{@code
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * @since 0.1.0
  */
 public final class JvmCluster implements AutoCloseable {
-    /** Small and quick to start: a test starts many and keeps none for long enough to earn what C2 costs. */
+    /** A small heap and a fast start: tests start many JVMs, and none runs long enough to benefit from C2. */
     private static final List<String> SMALL = List.of(
             "-Xmx256m",
             "-XX:+UseSerialGC",
@@ -48,32 +48,32 @@ public final class JvmCluster implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** What a test does with its children. */
+    /** The body of a test that uses the cluster. */
     @FunctionalInterface
     public interface Body {
         /**
-         * Runs once.
+         * Runs the test.
          *
-         * @throws Exception whatever made the test fail
+         * @throws Exception if the test fails
          */
         void run() throws Exception;
     }
 
     /**
-     * Makes a cluster without nodes, in a fresh temporary folder. Once in a JVM, when there were some children, this
-     * takes seconds: an archive is made from which later ones start faster.
+     * Creates an empty cluster in a new temporary directory. Once per JVM, after the first few children, this takes
+     * several seconds to build a CDS archive that makes later children start faster.
      *
-     * @return the cluster; close it
+     * @return the cluster, which the caller must close
      */
     public static JvmCluster create() {
         return createIn(Path.of(System.getProperty("java.io.tmpdir")));
     }
 
     /**
-     * Makes a cluster without nodes, in a fresh folder of a given one, for example of a certain disk.
+     * Creates an empty cluster in a new subdirectory of the given directory, for example to use a specific disk.
      *
-     * @param parent the folder; it is made if it is not there
-     * @return the cluster; close it
+     * @param parent the directory, which is created if it does not exist
+     * @return the cluster, which the caller must close
      */
     public static JvmCluster createIn(Path parent) {
         try {
@@ -84,15 +84,15 @@ public final class JvmCluster implements AutoCloseable {
             SharedClasses.OF_CHILDREN.make();
             return cluster;
         } catch (IOException e) {
-            throw new UncheckedIOException("No folder can be made in " + parent + ".", e);
+            throw new UncheckedIOException("Cannot create a directory in " + parent + ".", e);
         }
     }
 
     /**
-     * Sets the options of the JVMs that are started from now on; without it: 256 MiB of heap, the serial collector, the
-     * first compiler only, and the archive of classes.
+     * Sets the options of the JVMs that are started from now on. The defaults are a 256 MiB heap, the serial collector,
+     * the C1 compiler only, and the CDS archive.
      *
-     * @param jvmOptions all options but the class path
+     * @param jvmOptions all options except the class path
      * @return this cluster
      */
     public synchronized JvmCluster options(String... jvmOptions) {
@@ -101,24 +101,24 @@ public final class JvmCluster implements AutoCloseable {
     }
 
     /**
-     * Adds a node, not started yet.
+     * Adds a node without starting it.
      *
-     * @param name its name, also that of its folder
-     * @param main the class that it runs
-     * @param arguments the arguments of its main method
+     * @param name the name of the node and of its directory
+     * @param main the main class
+     * @param arguments the arguments of the main method
      * @return the node
      * @throws IllegalArgumentException if the name is taken
      */
     public synchronized JvmNode node(String name, Class<?> main, String... arguments) {
         JvmNode node = new JvmNode(this, name, main, List.of(arguments));
         if (name.equals("log") || nodes.putIfAbsent(name, node) != null) {
-            throw new IllegalArgumentException("The cluster has a node \"" + name + "\" already; take another name.");
+            throw new IllegalArgumentException("The cluster already has a node \"" + name + "\"; choose another name.");
         }
         return node;
     }
 
     /**
-     * The nodes in the order in which they were added.
+     * Returns the nodes in the order in which they were added.
      *
      * @return a copy
      */
@@ -127,10 +127,10 @@ public final class JvmCluster implements AutoCloseable {
     }
 
     /**
-     * Starts all nodes at once and waits until all are ready.
+     * Starts all nodes concurrently and waits until they are ready.
      *
-     * @param within how long to wait for each
-     * @throws IllegalStateException if one does not come up, with what it printed
+     * @param within how long to wait for each node
+     * @throws IllegalStateException if a node does not become ready; the message includes its output
      */
     public void startAll(Duration within) {
         nodes().forEach(JvmNode::begin);
@@ -138,7 +138,7 @@ public final class JvmCluster implements AutoCloseable {
     }
 
     /**
-     * Runs a test. When it fails, the children's output goes with the failure, and the folder is kept.
+     * Runs a test. If it fails, the children's output is attached to the failure and the directory is kept.
      *
      * @param body the test
      * @throws Exception what the body threw, with the output as a suppressed exception
@@ -155,18 +155,18 @@ public final class JvmCluster implements AutoCloseable {
     }
 
     /**
-     * The temporary folder of one node or of the test itself.
+     * Resolves a directory for a node or for the test itself.
      *
-     * @param name a name within the cluster's folder
-     * @return a path; nothing is made there
+     * @param name a name inside the cluster's directory
+     * @return the path, which this method does not create
      */
     public Path folder(String name) {
         return folder.resolve(name);
     }
 
     /**
-     * Kills all children and, unless {@link #run} saw a failure, deletes the temporary folder. No node can be started
-     * from then on.
+     * Kills all children and deletes the temporary directory, unless {@link #run} saw a failure. No node can be started
+     * afterwards.
      */
     @Override
     public void close() {
@@ -183,11 +183,10 @@ public final class JvmCluster implements AutoCloseable {
         }
     }
 
-    /** Asked under the lock of the node that begins: the end of all waits for it, and finds its process. */
+    /** Called under the starting node's lock, so that {@link #endAll} waits for the start and finds the process. */
     synchronized List<String> java() {
         if (closed) {
-            throw new IllegalStateException(
-                    "The cluster is closed, and nobody would end this child; make another cluster.");
+            throw new IllegalStateException("The cluster is closed and cannot start a child; create another cluster.");
         }
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -195,7 +194,7 @@ public final class JvmCluster implements AutoCloseable {
         return command;
     }
 
-    /** Whether children have the options that they have if nobody sets any. */
+    /** Whether the children use the default options. */
     synchronized boolean isSmall() {
         return options == SMALL;
     }
@@ -204,13 +203,15 @@ public final class JvmCluster implements AutoCloseable {
         return folder.resolve("log").resolve(name);
     }
 
-    /** What fails since the children have been ended is nothing to look into. */
+    /**
+     * Keeps the directory, unless the cluster is closed: a failure caused by killing the children needs no diagnosis.
+     */
     private synchronized boolean keep() {
         kept |= !closed;
         return kept;
     }
 
-    /** As at Ctrl-C, with which long benchmarks are ended: what they leave may be gigabytes. */
+    /** The shutdown hook. Long benchmarks are ended with Ctrl-C and could otherwise leave gigabytes behind. */
     private void endWithThisProcess() {
         endAll();
         synchronized (this) {
@@ -239,7 +240,7 @@ public final class JvmCluster implements AutoCloseable {
                 Files.deleteIfExists(file);
             }
         } catch (IOException | UncheckedIOException e) {
-            System.err.println("The temporary folder " + folder + " is not deleted: " + e);
+            System.err.println("The temporary directory " + folder + " could not be deleted: " + e);
         }
     }
 }

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A child JVM that can be started again after it was stopped or killed, on the same folder and with the same arguments.
- * Made by {@link JvmCluster#node}. Thread-safe.
+ * A child JVM that can be restarted with the same directory and arguments after it was stopped or killed. Created by
+ * {@link JvmCluster#node}. Thread-safe.
  *
  * @since 0.1.0
  */
@@ -33,25 +33,25 @@ public final class JvmNode {
     }
 
     /**
-     * The node's name within the cluster.
+     * Returns the node's name within the cluster.
      *
-     * @return as given to {@link JvmCluster#node}
+     * @return the name given to {@link JvmCluster#node}
      */
     public String name() {
         return name;
     }
 
     /**
-     * The folder for what this node keeps; it survives restarts and is not made by the testkit.
+     * Returns this node's data directory. It survives restarts, and the test kit does not create it.
      *
-     * @return a path within the cluster's temporary folder
+     * @return a path inside the cluster's temporary directory
      */
     public Path folder() {
         return cluster.folder(name);
     }
 
     /**
-     * Sets options of the JVM for the next start, in addition to the cluster's.
+     * Sets JVM options for the next start, in addition to the cluster's.
      *
      * @param jvmOptions for example {@code -Dkey=value}
      * @return this node
@@ -73,10 +73,10 @@ public final class JvmNode {
     }
 
     /**
-     * Sets a command that runs the JVM at the next start, for example a shell that sets a limit before {@code exec
-     * "$@"}. It must replace itself by the JVM, or signals will not reach it.
+     * Sets a wrapper command for the next start, for example a shell that sets a limit before {@code exec "$@"}. The
+     * wrapper must exec the JVM, or signals will not reach it.
      *
-     * @param command the command, to which the JVM's own is appended
+     * @param command the wrapper, to which the JVM's command line is appended
      * @return this node
      */
     public synchronized JvmNode launchedBy(String... command) {
@@ -85,17 +85,17 @@ public final class JvmNode {
     }
 
     /**
-     * Starts the child and returns at once.
+     * Starts the child without waiting for it to be ready.
      *
      * @return this node
-     * @throws IllegalStateException if it runs, or the cluster is closed
+     * @throws IllegalStateException if it is already running, or the cluster is closed
      */
     public synchronized JvmNode begin() {
         if (process != null && process.process().isAlive()) {
             throw new IllegalStateException(name + " cannot be started: " + process.describe());
         }
         runs++;
-        // Other options may not go together with an archive, and whoever sets them may measure what it changes.
+        // Custom options may be incompatible with the CDS archive, and the archive could distort a measurement.
         boolean shares =
                 classPath == null && cluster.isSmall() && options.stream().noneMatch(option -> option.startsWith("-X"));
         List<String> classes = shares
@@ -113,21 +113,21 @@ public final class JvmNode {
     }
 
     /**
-     * Waits until the child has said that it is ready.
+     * Waits until the child reports that it is ready.
      *
      * @param within how long to wait
-     * @return the note that came with it
-     * @throws IllegalStateException if the child ended or the time is over, with what it printed
+     * @return the note that it passed to {@link JvmChild#ready}
+     * @throws IllegalStateException if the child exits or the wait times out; the message includes its output
      */
     public String awaitReady(Duration within) {
         return current().awaitReady(within);
     }
 
     /**
-     * Starts the child and waits until it is ready, for at most two minutes.
+     * Starts the child and waits up to two minutes until it is ready.
      *
      * @return this node
-     * @throws IllegalStateException if it did not come up, with what it printed
+     * @throws IllegalStateException if it does not become ready; the message includes its output
      */
     public JvmNode start() {
         begin();
@@ -136,88 +136,88 @@ public final class JvmNode {
     }
 
     /**
-     * Asks the child something ({@link JvmChild#serve}). Any number of questions may be open.
+     * Sends a request to the child's {@linkplain JvmChild#serve service}. Any number of requests may be in flight.
      *
      * @param request one line
-     * @return the answer; fails if the child ends first
+     * @return the answer; fails if the child exits first
      */
     public CompletableFuture<String> ask(String request) {
         return current().ask(request);
     }
 
-    /** SIGKILL; returns when the process is gone. Nothing happens if it has ended already. */
+    /** Sends SIGKILL and waits for the process to exit. Does nothing if it has already exited. */
     public void kill() {
         JvmProcess running = current();
         running.kill();
         running.awaitExit(Duration.ofSeconds(30));
     }
 
-    /** SIGSTOP: the process is frozen until {@link #resume}. It ends with its parent all the same. */
+    /** Sends SIGSTOP, which freezes the process until {@link #resume}. It is still killed if its parent exits. */
     public void pause() {
         current().pause();
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT to a paused process. */
     public void resume() {
         current().resume();
     }
 
-    /** SIGTERM; returns at once. */
+    /** Sends SIGTERM without waiting for the process to exit. */
     public void terminate() {
         current().terminate();
     }
 
     /**
-     * Waits for the child's end.
+     * Waits for the child to exit.
      *
      * @param within how long to wait
      * @return its exit code; 143 after a SIGTERM, 137 after a SIGKILL
-     * @throws IllegalStateException if it goes on, with what it printed
+     * @throws IllegalStateException if it is still running after the wait; the message includes its output
      */
     public int awaitExit(Duration within) {
         return current().awaitExit(within);
     }
 
     /**
-     * Tells whether the child runs.
+     * Returns whether the child is running.
      *
-     * @return true also while it is paused
+     * @return true if the process is alive, even if it is paused
      */
     public synchronized boolean isRunning() {
         return process != null && process.process().isAlive();
     }
 
     /**
-     * The process, for its id and its CPU time.
+     * Returns the process handle, for example to get the process id or CPU time.
      *
-     * @return the newest run's
+     * @return the handle of the latest run
      */
     public ProcessHandle handle() {
         return current().process().toHandle();
     }
 
     /**
-     * What the newest run printed.
+     * Returns the output of the latest run.
      *
-     * @return the end of its standard output and standard error; empty if it was never started
+     * @return the tail of its standard output and standard error; empty if it was never started
      */
     public synchronized String output() {
         return process == null ? "" : process.output();
     }
 
     /**
-     * What the newest run printed on its standard output.
+     * Returns the standard output of the latest run.
      *
-     * @return the end of it; empty if it was never started
+     * @return its tail; empty if the child was never started
      */
     public synchronized String printed() {
         return process == null ? "" : process.printed();
     }
 
     /**
-     * What the newest run printed on its standard error.
+     * Returns the standard error of the latest run.
      *
-     * @return the end of it; empty if it was never started
+     * @return its tail; empty if the child was never started
      */
     public synchronized String error() {
         return process == null ? "" : process.error();

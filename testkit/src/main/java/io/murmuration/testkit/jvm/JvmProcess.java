@@ -19,11 +19,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a child: its process, what it prints, and the questions that it has not answered yet. Thread-safe. */
+/** Manages one run of a child JVM: its process, its output and its pending requests. Thread-safe. */
 final class JvmProcess {
-    /** How much of its output a failure shows. */
+    /** The number of output characters that a failure message includes. */
     private static final int TAIL = 8_000;
-    /** What a test looks into: a log may say much after what is looked for. */
+    /** The number of output characters that a test can search. Much logging may follow the line that it looks for. */
     private static final int PRINTED = 8 << 20;
 
     private final String name;
@@ -66,7 +66,7 @@ final class JvmProcess {
             return ready.get(within.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException(name + " was waited for, and the wait was interrupted.", e);
+            throw new IllegalStateException(name + ": interrupted while waiting for it to be ready.", e);
         } catch (ExecutionException | TimeoutException e) {
             throw new IllegalStateException(
                     name + " is not ready within " + within.toMillis() + " ms: " + describe() + output(), e);
@@ -86,7 +86,7 @@ final class JvmProcess {
             asked.remove(id);
             answer.completeExceptionally(new IllegalStateException(name + " cannot be asked: " + describe(), gone));
         }
-        // Looked at after the question was noted: either the reader, at its end, sees the question, or we see its end.
+        // Checked after registering the request: either the exiting reader sees the request, or this sees the exit.
         if (ended && asked.remove(id) != null) {
             answer.completeExceptionally(new IllegalStateException(name + " cannot be asked: it has ended."));
         }
@@ -107,12 +107,12 @@ final class JvmProcess {
             return process.exitValue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException(name + " was waited for, and the wait was interrupted.", e);
+            throw new IllegalStateException(name + ": interrupted while waiting for it to exit.", e);
         }
     }
 
     synchronized void kill() {
-        // By its handle: Process.destroy would also close the child's input and output before it ends.
+        // Use the handle: Process.destroy would also close the child's streams before it exits.
         if (!process.toHandle().destroyForcibly() && process.isAlive()) {
             throw new IllegalStateException(name + " cannot be killed: " + describe());
         }
@@ -126,8 +126,8 @@ final class JvmProcess {
     }
 
     /**
-     * SIGSTOP. A stopped child cannot see that its parent is gone, so a shell that can waits on a pipe from this JVM
-     * and kills the child if the pipe is closed before the word comes that the child goes on.
+     * Sends SIGSTOP. A stopped child cannot detect its parent's exit, so a guard shell waits on a pipe from this JVM
+     * and kills the child if the pipe closes before {@link #release} writes to it.
      */
     synchronized void pause() {
         if (guard != null || !process.isAlive()) {
@@ -159,7 +159,7 @@ final class JvmProcess {
             throw new UncheckedIOException("The child " + name + " cannot be resumed.", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("The wait for " + name + " to go on was interrupted.", e);
+            throw new IllegalStateException("The wait for " + name + " to resume was interrupted.", e);
         } finally {
             release();
         }
@@ -185,7 +185,7 @@ final class JvmProcess {
                 file.write(line);
                 file.newLine();
                 file.flush();
-                heard(line);
+                handleLine(line);
             }
         } catch (IOException closed) {
             // A killed child's pipe may break in the middle of a line.
@@ -199,7 +199,7 @@ final class JvmProcess {
         }
     }
 
-    /** A child's output ends a moment before the child does. */
+    /** A child's output closes shortly before its process exits. */
     private void awaitEnd() {
         try {
             if (!process.waitFor(10, TimeUnit.SECONDS)) {
@@ -210,7 +210,7 @@ final class JvmProcess {
         }
     }
 
-    private void heard(String line) {
+    private void handleLine(String line) {
         if (line.startsWith(JvmChild.ANSWER)) {
             String rest = line.substring(JvmChild.ANSWER.length());
             int space = rest.indexOf(' ');
@@ -225,7 +225,7 @@ final class JvmProcess {
 
     String describe() {
         return process.isAlive()
-                ? "it runs as process " + process.pid() + "."
+                ? "it is running as process " + process.pid() + "."
                 : "it has ended with exit code " + process.exitValue() + ".";
     }
 
@@ -242,7 +242,7 @@ final class JvmProcess {
         return tail(err, PRINTED);
     }
 
-    /** Whatever the charset: a child prints in that of its locale, and may end in the middle of a character. */
+    /** Tolerates malformed UTF-8: a child may print in its locale's charset, or exit in the middle of a character. */
     private static String tail(Path file, int length) {
         try {
             String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);

@@ -16,20 +16,20 @@ import java.util.jar.Manifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An archive of the classes that the first children loaded, from which later ones start with little more than half of
- * the work (class-data sharing, JEP 310). It is made once, and goes with this JVM. Without it, or if the JVM refuses
- * it, a child starts as it would otherwise. Thread-safe.
+ * Builds a CDS archive (class-data sharing, JEP 310) of the classes that the first children loaded, which nearly halves
+ * the startup work of later ones. The archive is built once and deleted when this JVM exits. If it is missing or the
+ * JVM refuses it, a child starts normally. Thread-safe.
  *
- * <p>The JVM shares no classes if its class path names a directory. So a jar without content stands for each, whose
- * manifest names the directory: classes and resources are found where they were, in the same order, and only those of
- * jars come from the archive.
+ * <p>The JVM shares no classes if its class path contains a directory, so each directory is replaced by an empty jar
+ * whose manifest points to it. Classes and resources resolve as before, in the same order, and only classes from jars
+ * come from the archive.
  */
 final class SharedClasses {
-    /** Of all children of this JVM: their class path is the same. */
+    /** Shared by all children of this JVM, which have the same class path. */
     static final SharedClasses OF_CHILDREN = new SharedClasses();
 
-    /** A run with fewer children ends before an archive has paid: it costs what some four starts save. */
-    private static final int WORTH_IT = 3;
+    /** The number of children after which the archive is built. It costs about as much as four starts save. */
+    private static final int CHILDREN_MIN = 3;
 
     private final String original = System.getProperty("java.class.path");
     private final List<Path> lists = new ArrayList<>();
@@ -38,10 +38,10 @@ final class SharedClasses {
     private boolean tried;
     private boolean made;
 
-    /** The class path for the next child, with the archive, or with a list to write of what it loads. */
+    /** The next child's class path options, which either use the archive or record the classes that it loads. */
     synchronized List<String> options() {
         if (made) {
-            // A JVM that refuses the archive is not to say so where its parent listens.
+            // A JVM that refuses the archive must not log that to the output that its parent reads.
             return List.of("-cp", classPath, "-XX:SharedArchiveFile=" + archive(), "-Xlog:cds*=off");
         }
         if (tried) {
@@ -61,9 +61,9 @@ final class SharedClasses {
         }
     }
 
-    /** Makes the archive, once there were some children: takes seconds. To be called when more are to come. */
+    /** Builds the archive once enough children have run, which takes seconds. Call it before starting more. */
     synchronized void make() {
-        if (tried || lists.size() < WORTH_IT) {
+        if (tried || lists.size() < CHILDREN_MIN) {
             return;
         }
         tried = true;
@@ -92,7 +92,7 @@ final class SharedClasses {
     }
 
     private String failed(IOException e) {
-        System.err.println("Children start without shared classes: " + e);
+        System.err.println("Child JVMs start without a CDS archive: " + e);
         tried = true;
         classPath = original;
         return classPath;

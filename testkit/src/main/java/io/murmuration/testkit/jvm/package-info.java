@@ -1,6 +1,6 @@
 /**
- * Real processes for integration tests: child JVMs that are started, asked, paused, killed and started again, and that
- * end when their parent ends, however it ends.
+ * Child JVMs for integration tests. They can be started, sent requests, paused, killed and restarted, and they exit
+ * whenever their parent does.
  */
 @NullMarked
 package io.murmuration.testkit.jvm;

@@ -7,21 +7,23 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one caller asked in a simulated world, and what became of it: what a history checker needs to know.
+ * A simulated client call and its outcome, with the details that a history checker needs.
  *
- * @param group the group that was asked, where there are several on the same nodes
- * @param caller the caller's number; its calls do not overlap, but for those of caller 0, who also asks in between and
- *     at the end
- * @param node the node that was asked
+ * @param group the group that was called
+ * @param caller the caller's number. A caller's calls do not overlap, except those of caller 0, which also makes extra
+ *     calls during and at the end of the run
+ * @param node the node that received the call
  * @param command the command, or null for a read of the whole state
- * @param local whether the read was of what the node had, and may be old
- * @param called when, since the beginning of the world
- * @param ended when, or zero if the run ended before
- * @param outcome how
- * @param index where it took effect, or whose state was read; 0 if that is not known
- * @param folded where a replica was seen to carry it out, also if the caller does not know; 0 if none was
- * @param answer the reply, or the state that was read; null if it was rejected, refused or is unknown
- * @param reason why it was rejected or refused, or why its outcome is unknown; null if there is an answer
+ * @param local whether the call was a local read, which may be stale
+ * @param called the time of the call, since the start of the run
+ * @param ended the time at which the call ended, or zero if the run ended first
+ * @param outcome how the call ended
+ * @param index the log index at which it took effect or read the state; 0 if unknown
+ * @param folded the log index at which a replica was seen to apply it, even if the caller never learned that; 0 if none
+ *     was
+ * @param answer the reply, or the state that was read; null if the call was rejected or refused, or its outcome is
+ *     unknown
+ * @param reason why the call was rejected or refused, or why its outcome is unknown; null if there is an answer
  * @since 0.1.0
  */
 public record Call(
@@ -39,13 +41,13 @@ public record Call(
         @Nullable String reason) {
     /** How a call ends. */
     public enum Outcome {
-        /** It took effect, or was read. */
+        /** The command took effect, or the read returned a state. */
         ANSWERED,
-        /** It took effect as a rejection: the fold said no. */
+        /** The fold rejected the command. */
         REJECTED,
-        /** It surely had no effect, and never will have. */
+        /** The call had no effect and never will. */
         NOT_APPLIED,
-        /** It may have taken effect, or still do so. */
+        /** The call may have taken effect, or may still do so. */
         UNKNOWN
     }
 
@@ -77,7 +79,7 @@ public record Call(
         return switch (status) {
             case OK -> declined ? Outcome.REJECTED : Outcome.ANSWERED;
             case FAILED -> Outcome.NOT_APPLIED;
-            // Still open when a violation ended the run: nobody knows.
+            // OPEN: still in flight when a violation ended the run.
             case UNKNOWN, OPEN -> Outcome.UNKNOWN;
         };
     }

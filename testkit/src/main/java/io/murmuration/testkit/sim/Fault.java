@@ -1,91 +1,93 @@
 package io.murmuration.testkit.sim;
 
 /**
- * What can go wrong in a simulated world. Which of them do, and how often, is drawn from the seed.
+ * The faults, admin operations and configuration variants of a simulation run. The seed determines which of them occur,
+ * and how often.
  *
  * @since 0.1.0
  */
 public enum Fault {
     /** A message between nodes is lost. */
     LOSS,
-    /** A message between nodes is late. */
+    /** A message between nodes is delayed. */
     DELAY,
-    /** A message between nodes arrives twice, the second time much later; or once, after those that were sent later. */
-    DOUBLE,
-    /** Nodes are cut off from each other, both ways. */
-    CUT,
-    /** One node no longer hears another one, which still hears it. */
-    ONE_WAY,
-    /** A process stands still, as in a long garbage collection, and goes on as if nothing had been. */
-    PAUSE,
-    /** A process dies, and is started again later. What was not synced may be lost. */
-    CRASH,
-    /** A process dies between two effects of one decision. */
-    CRASH_BETWEEN_EFFECTS,
-    /** All processes die at once. */
-    POWER_FAILURE,
-    /** One actor of a replica fails, and the replica starts anew in the same process (F5). */
-    ACTOR_FAILURE,
-    /** Messages between actors of one node are late. */
-    SLOW_MAILBOX,
-    /** A disk takes long to sync. */
-    SLOW_DISK,
-    /** A sync fails: the process ends, and nobody knows what is on the disk. */
-    FAILING_SYNC,
-    /** A disk is full for a while: the Store can write nothing. */
-    FULL_DISK,
-    /** A bit of a synced record flips: the journal is refused at the next start, and the node stays away. */
-    DAMAGE,
-    /** The newest snapshot of a node can no longer be read: at its next start another member gives it a state. */
-    DAMAGED_SNAPSHOT,
-    /** A disk comes back empty: its node has another incarnation, and waits. */
-    WIPE,
-    /** Clocks run too fast or too slow. */
-    CLOCK_DRIFT,
-    /** A wall clock is set, forward or back. */
-    CLOCK_JUMP,
-    /** No fault, but nothing tries a group as much: operators add, remove and replace members (§6). */
-    CHANGE_MEMBERS,
-    /** No fault either: operators hand leadership over (thesis 3.10). */
-    HAND_OVER,
-    /** A disk ends no sync for long, or until its process is started anew. */
-    STALLED_DISK,
-    /** A fold hangs: the Machine takes nothing more for long, or for ever. */
-    HUNG_FOLD,
-    /** A Log takes nothing more for long, or for ever. */
-    HUNG_LOG,
-    /** Heartbeats get through between nodes, and the log does not. */
-    GREY_PATH,
-    /** A disk is steadily slow for a while, but it works. */
-    STEADY_DISK,
     /**
-     * No fault: leaders answer reads by leases (thesis 6.4.1), and clocks drift within the bound that is set for it.
+     * A message between nodes is duplicated, with the copy arriving much later, or is reordered after later messages.
      */
+    DOUBLE,
+    /** The network is partitioned in both directions. */
+    CUT,
+    /** The network is partitioned in one direction only. */
+    ONE_WAY,
+    /** A process pauses, as in a long garbage collection, and then continues. */
+    PAUSE,
+    /** A process crashes and is restarted later. Writes that were not fsynced may be lost. */
+    CRASH,
+    /** A process crashes between two effects of one decision. */
+    CRASH_BETWEEN_EFFECTS,
+    /** All processes crash at once. */
+    POWER_FAILURE,
+    /** One of a replica's actors fails, and the replica restarts inside the same process (fence rule F5). */
+    ACTOR_FAILURE,
+    /** Messages between the actors of one node are delayed. */
+    SLOW_MAILBOX,
+    /** An fsync is slow. */
+    SLOW_DISK,
+    /** An fsync fails. The process exits, and it is unknown which writes reached the disk. */
+    FAILING_SYNC,
+    /** A disk is temporarily full, so writes fail. */
+    FULL_DISK,
+    /** A bit flips in an fsynced record. The journal is refused at the next start, and the node stays down. */
+    DAMAGE,
+    /** A node's newest snapshot is corrupted. At its next start, the node fetches a state from another member. */
+    DAMAGED_SNAPSHOT,
+    /** A node loses its disk. It restarts with a new incarnation and waits to be added. */
+    WIPE,
+    /** Clocks run too fast or too slowly. */
+    CLOCK_DRIFT,
+    /** A wall clock jumps forward or backward. */
+    CLOCK_JUMP,
+    /** Not a fault: operators add, remove and replace members (§6). */
+    CHANGE_MEMBERS,
+    /** Not a fault: operators transfer leadership (thesis 3.10). */
+    HAND_OVER,
+    /** A disk completes no fsync for a long time, or until its process restarts. */
+    STALLED_DISK,
+    /** A fold hangs, so the Machine actor processes no messages for a long time or forever. */
+    HUNG_FOLD,
+    /** The Log actor processes no messages for a long time or forever. */
+    HUNG_LOG,
+    /** Heartbeats get through between nodes, but log replication does not. */
+    GREY_PATH,
+    /** A disk works, but is consistently slow for a while. */
+    STEADY_DISK,
+    /** Not a fault: leaders use lease reads (thesis 6.4.1), and clocks drift within the configured bound. */
     LEASE_READS,
-    /** No fault: some nodes should rather lead than others. */
+    /** Not a fault: nodes have different leadership priorities. */
     PRIORITIES,
-    /** No fault: processes are stopped in order, hand over first if they lead, and are started later. */
+    /** Not a fault: processes shut down gracefully, transferring leadership first, and restart later. */
     RETIREMENT,
     /**
-     * No fault: nodes are told, soon or late, that the process of another one has died. A fault: in some worlds they
-     * are told so of one that lives.
+     * Nodes are notified, after a varying delay, that another node's process has died. In some runs they also get false
+     * notifications about live processes.
      */
     HINT,
-    /**
-     * No fault: there is room for few sessions, or for few replies, so that groups forget who asked and what they said.
-     */
+    /** Not a fault: the limit on sessions or cached replies is low, so groups evict them. */
     FEW_SESSIONS,
-    /** No fault: nodes are restarted with builds that allow a higher or a lower feature level, until all allow it. */
+    /**
+     * Not a fault: nodes restart with builds that allow a higher or lower feature level, until all allow the higher
+     * one.
+     */
     UPGRADE,
-    /** No fault: snapshots pause folding, as they do for a state that holds mutable collections. */
+    /** Not a fault: snapshots pause the applying of commands, as they do for a state with mutable collections. */
     MUTABLE_STATE,
-    /** No fault: a new group activates the latest feature level. Other groups use only the protocol of level 0. */
+    /** Not a fault: a new group activates the latest feature level. Otherwise it uses only the protocol of level 0. */
     LATEST_LEVEL,
-    /** After the run, whose history it does not affect: a node is restored from an older copy of its disk. */
+    /** After the main run, and without affecting its history: a node is restored from an older copy of its disk. */
     RESTORE_FROM_COPY,
-    /** After the run: a minority loses its disks and bootstraps a second group while the others are away. */
+    /** After the main run: a minority loses its disks and bootstraps a second group while the others are down. */
     WIPED_FOUNDER,
-    /** After the run: the group is deleted while members crash or are away. */
+    /** After the main run: the group is deleted while members crash or are down. */
     DELETE_GROUP,
     /** The memory that the groups of a node share is scarce, so their logs are compacted early. */
     SCARCE_MEMORY

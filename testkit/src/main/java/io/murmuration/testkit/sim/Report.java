@@ -8,20 +8,20 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * What happened in one simulated world in which everything held.
+ * The statistics of a simulation run that violated no invariant.
  *
- * @param seed the seed of the world
- * @param groups how many groups there were
- * @param steps how many events there were
- * @param simulated how much time passed in the world
- * @param answered how many calls ended with an answer
- * @param failed how many calls surely had no effect, and were told so
- * @param unknown how many calls ended without knowledge
- * @param leaders how many terms had a leader
- * @param dozes how often a replica fell asleep, in worlds of several groups
- * @param silences how often one that dozed was told that a node it relied on is not there
- * @param faults how many faults there were, without those of single messages, effects and syncs
- * @param digest of all events: equal for equal runs
+ * @param seed the run's seed
+ * @param groups the number of groups
+ * @param steps the number of events
+ * @param simulated the simulated time that passed
+ * @param answered the number of calls that were answered
+ * @param failed the number of calls that were reported to have had no effect
+ * @param unknown the number of calls with an unknown outcome
+ * @param leaders the number of terms that had a leader
+ * @param dozes how often a replica became quiescent, in runs with several groups
+ * @param silences how often a quiescent replica was notified that a node it relied on was unreachable
+ * @param faults the number of faults, excluding those that affect a single message, effect or fsync
+ * @param digest a hash of all events, which is equal for identical runs
  * @since 0.1.0
  */
 public record Report(
@@ -39,7 +39,7 @@ public record Report(
         long digest) {
     static final Report NOTHING = new Report(0, 0, 0, Duration.ZERO, 0, 0, 0, 0, 0, 0, 0, 0);
 
-    /** Both together. */
+    /** Returns the totals of both reports. */
     Report plus(Report other) {
         return new Report(
                 0,
@@ -56,12 +56,12 @@ public record Report(
                 digest ^ other.digest);
     }
 
-    static Report of(long seed, Simulation world, long digest) {
+    static Report of(long seed, Simulation simulation, long digest) {
         Map<SimCall.Status, Long> ends = new EnumMap<>(SimCall.Status.class);
         long leaders = 0;
         long dozes = 0;
         long silences = 0;
-        for (RunningGroup group : world.groups()) {
+        for (RunningGroup group : simulation.groups()) {
             group.clients().history().forEach(call -> ends.merge(call.status, 1L, Long::sum));
             leaders += group.checker().leaders();
             dozes += group.checker().quiescence().dozes();
@@ -69,16 +69,16 @@ public record Report(
         }
         return new Report(
                 seed,
-                world.groups().size(),
-                world.steps(),
-                Duration.ofNanos(world.now()),
+                simulation.groups().size(),
+                simulation.steps(),
+                Duration.ofNanos(simulation.now()),
                 ends.getOrDefault(SimCall.Status.OK, 0L),
                 ends.getOrDefault(SimCall.Status.FAILED, 0L),
                 ends.getOrDefault(SimCall.Status.UNKNOWN, 0L),
                 leaders,
                 dozes,
                 silences,
-                world.faults(),
+                simulation.faults(),
                 digest);
     }
 }

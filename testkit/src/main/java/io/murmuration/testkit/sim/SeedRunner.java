@@ -12,9 +12,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Runs many seeds of one cluster, some at a time. Each is a world of its own: they share nothing that changes. */
+/** Runs many seeds of one cluster in parallel. The runs share no mutable state. */
 final class SeedRunner {
-    /** After so many violations the search ends: what is the matter is known by then. */
+    /** The search stops after this many violations, which are enough to diagnose a problem. */
     private static final int VIOLATIONS_MAX = 3;
 
     private final SimulatedCluster<?> cluster;
@@ -29,11 +29,11 @@ final class SeedRunner {
     }
 
     /**
-     * What many runs came to.
+     * The totals of many runs.
      *
-     * @param seeds how many held
-     * @param total all of them together
-     * @param took how long it took
+     * @param seeds the number of seeds that passed
+     * @param total the sum of their reports
+     * @param took the wall-clock time
      */
     record Sum(long seeds, Report total, Duration took) {
         private static final Sum NOTHING = new Sum(0, Report.NOTHING, Duration.ZERO);
@@ -47,10 +47,9 @@ final class SeedRunner {
             double seconds = Math.max(1, took.toMillis()) / 1e3;
             return String.format(
                     Locale.ROOT,
-                    "%,d seeds with %,d groups held in %,.1f s: %,d steps (%,.0f a second), %,d s simulated"
-                            + " (%,.0f times real time),"
-                            + " %,d faults besides single messages, %,d terms with a leader,"
-                            + " %,d dozes, %,d of them ended by somebody who was gone; calls: %,d answered,"
+                    "%,d seeds with %,d groups passed in %,.1f s: %,d steps (%,.0f per second), %,d s simulated"
+                            + " (%,.0f times real time), %,d faults besides single messages, %,d terms with a leader,"
+                            + " %,d quiescent periods, %,d of them ended by an unreachable node; calls: %,d answered,"
                             + " %,d refused, %,d of unknown outcome",
                     seeds,
                     total.groups(),
@@ -69,7 +68,7 @@ final class SeedRunner {
         }
     }
 
-    /** Runs all seeds from one to the other, both included, or until there are enough violations. */
+    /** Runs the seeds of an inclusive range, and stops early at {@link #VIOLATIONS_MAX} violations. */
     Sum run(long from, long to) throws InterruptedException {
         long began = System.nanoTime();
         AtomicLong next = new AtomicLong(from);
@@ -82,7 +81,8 @@ final class SeedRunner {
             }
             return new Sum(all.seeds(), all.total(), Duration.ofNanos(System.nanoTime() - began));
         } catch (ExecutionException broken) {
-            throw new IllegalStateException("A simulation broke, and says nothing about the group.", broken.getCause());
+            throw new IllegalStateException(
+                    "The simulator itself failed, so the run says nothing about the" + " group.", broken.getCause());
         } finally {
             workers.shutdownNow();
         }
@@ -107,7 +107,6 @@ final class SeedRunner {
         }
     }
 
-    /** What did not hold. */
     List<Violation> violations() {
         return violations;
     }

@@ -16,12 +16,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command line of the simulator: one seed with its trace, or as many as one likes. Runs a few registers. */
+/**
+ * The simulator's command line. Runs one seed, optionally with its trace, or a range of seeds, on a built-in state
+ * machine of registers.
+ */
 @Command(
         name = "simulate",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Runs a simulated group through the faults that a seed decides, and checks it after every step.")
+        description = "Runs a simulated group through faults chosen by a seed, and checks its invariants after every"
+                + " step.")
 final class Simulate implements Callable<Integer> {
     private static final String RANGE = "\\d{1,18}\\.\\.\\d{1,18}";
 
@@ -29,7 +33,7 @@ final class Simulate implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli before call()
     private CommandSpec spec;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Run this one seed.")
+    @Option(names = "--seed", paramLabel = "N", description = "Run only this seed.")
     private @Nullable Long seed;
 
     @Option(names = "--seeds", paramLabel = "FROM..TO", description = "Run these seeds (default: ${DEFAULT-VALUE}).")
@@ -38,42 +42,48 @@ final class Simulate implements Callable<Integer> {
     @Option(names = "--trace", description = "Print each event of --seed.")
     private boolean trace;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the group (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default: ${DEFAULT-VALUE}).")
     private int nodes = 5;
 
-    @Option(names = "--callers", paramLabel = "N", description = "Callers (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--callers",
+            paramLabel = "N",
+            description = "Number of concurrent callers (default:" + " ${DEFAULT-VALUE}).")
     private int callers = 4;
 
     @Option(
             names = "--groups",
             paramLabel = "N",
-            description = "Groups on these nodes in each world (default: one, or 2 to 4 in one world of four).")
+            description = "Number of groups on the same nodes (default: 1, or 2 to 4 in a quarter of the runs).")
     private @Nullable Integer groups;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "Simulated time with faults (default: ${DEFAULT-VALUE}).")
+            description = "Simulated seconds with faults (default: ${DEFAULT-VALUE}).")
     private int seconds = 10;
 
     @Option(
             names = "--faults",
             split = ",",
             paramLabel = "FAULT",
-            description = "What may go wrong (default: all): ${COMPLETION-CANDIDATES}.")
+            description = "Faults to allow (default: all): ${COMPLETION-CANDIDATES}.")
     private Set<Fault> faults = EnumSet.allOf(Fault.class);
 
     @Option(names = "--sync-delay", paramLabel = "MS", description = "Milliseconds added to every fsync (default: 0).")
     private int syncDelayMillis;
 
-    @Option(names = "--without-faults", description = "Nothing goes wrong.")
+    @Option(names = "--without-faults", description = "Inject no faults.")
     private boolean quiet;
 
-    @Option(names = "--threads", paramLabel = "N", description = "Seeds at a time (default: one a processor).")
+    @Option(
+            names = "--threads",
+            paramLabel = "N",
+            description = "Seeds to run in parallel (default: one per" + " processor).")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     /**
-     * Runs the command line and ends the process.
+     * Runs the command line and exits the process.
      *
      * @param args see {@code --help}
      */
@@ -125,16 +135,16 @@ final class Simulate implements Callable<Integer> {
     }
 
     private int one(SimulatedCluster<?> cluster) {
-        SimulatedCluster<?> told =
+        SimulatedCluster<?> traced =
                 trace ? cluster.trace(line -> spec.commandLine().getOut().println(line)) : cluster;
         if (trace) {
-            say(Trace.heading());
+            print(Trace.heading());
         }
         try {
-            say(told.run(Registers::next).toString());
+            print(traced.run(Registers::next).toString());
             return 0;
         } catch (Violation violation) {
-            say(String.valueOf(violation.getMessage()));
+            print(String.valueOf(violation.getMessage()));
             return 1;
         } finally {
             spec.commandLine().getOut().flush();
@@ -145,13 +155,13 @@ final class Simulate implements Callable<Integer> {
         SeedRunner run = new SeedRunner(cluster, Registers::next, threads);
         SeedRunner.Sum sum = run.run(from, to);
         for (Violation violation : run.violations()) {
-            say(String.valueOf(violation.getMessage()));
+            print(String.valueOf(violation.getMessage()));
         }
-        say(sum.toString());
+        print(sum.toString());
         return run.violations().isEmpty() ? 0 : 1;
     }
 
-    private void say(String line) {
+    private void print(String line) {
         spec.commandLine().getOut().printf(Locale.ROOT, "%s%n", line);
     }
 }

@@ -22,18 +22,20 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group that runs in one thread with virtual time: the cores of production, and around them a network, disks, clocks
- * and processes that fail as a seed decides. After every step the invariants of Raft and of this framework are checked,
- * and what callers were told; when the faults have ended, the group must recover.
+ * Runs a group in one thread with virtual time. The protocol code is the production code; the network, disks, clocks
+ * and processes are simulated, and fail as the seed determines. After every step the simulator checks the invariants of
+ * Raft and Murmuration, and the outcomes reported to callers. When the faults end, the group must recover.
  *
  * <pre>{@code
  * SimulatedCluster.of(machine).nodes(5).seed(42).run((random, caller) -> new Add(random.nextInt(10)));
  * }</pre>
  *
- * <p>A value: each method that changes something returns a copy. {@link #run} may be called by many threads at once. A
- * run of a seed is the same in every process. The machine must be deterministic, as always: a fold that reads a clock
- * is found out here. Its replies need an {@code equals} and a {@code hashCode} that compare contents, as records have.
- * Every command, reply and snapshot must survive the {@link ProductionCodec}.
+ * <p>Immutable: each configuration method returns a copy, and {@link #run} may be called from several threads at once.
+ * A seed produces the same run in every process.
+ *
+ * <p>The state machine must be deterministic, and the simulator detects a fold that reads a clock. Replies need an
+ * {@code equals} and a {@code hashCode} that compare contents, as records have. Every command, reply and snapshot must
+ * survive encoding and decoding with the {@link ProductionCodec}.
  *
  * @param <S> the type of the state; it needs an {@code equals} that compares contents
  * @since 0.1.0
@@ -43,23 +45,23 @@ public final class SimulatedCluster<S> {
     private static final int LASTING_TIMEOUTS = 20;
 
     private final StateMachine<S> machine;
-    // Written by changed() only, before anybody else sees the copy.
+    // Written only by changed(), before the copy is published.
     private long seed = 1;
     private int nodes = 5;
     private int callers = 4;
-    /** Zero: one, or several in some worlds. */
+    /** Zero lets the seed choose. */
     private int groups;
 
     private Set<Fault> faults = EnumSet.allOf(Fault.class);
-    /** Null: as long as it takes for many faults, which are measured in election time-outs. */
+    /** Null for the default, which scales with the election timeout because faults do. */
     private @Nullable Duration lasting;
 
     private Duration electionTimeout = Duration.ofMillis(500);
     private Duration syncDelay = Duration.ZERO;
-    private List<StateInvariant> laws = List.of();
+    private List<StateInvariant> invariants = List.of();
     private @Nullable Consumer<String> trace;
     private @Nullable Consumer<Call> calls;
-    /** Makes the codec that checks values; null for none. */
+    /** Creates the codec that checks values; null for none. */
     private @Nullable Supplier<Codec> codec;
 
     private SimulatedCluster(StateMachine<S> machine) {
@@ -76,7 +78,7 @@ public final class SimulatedCluster<S> {
         copy.lasting = lasting;
         copy.electionTimeout = electionTimeout;
         copy.syncDelay = syncDelay;
-        copy.laws = laws;
+        copy.invariants = invariants;
         copy.trace = trace;
         copy.calls = calls;
         copy.codec = codec;
@@ -85,9 +87,10 @@ public final class SimulatedCluster<S> {
     }
 
     /**
-     * Five nodes, four callers, all faults for ten seconds of simulated time, seed 1, an election time-out of 500 ms.
+     * Creates a cluster with the defaults: five nodes, four callers, all faults for ten simulated seconds, seed 1 and
+     * an election timeout of 500 ms.
      *
-     * @param machine the machine that is replicated
+     * @param machine the state machine to replicate
      * @param <S> the type of the state
      * @return a cluster that has not run yet
      */
@@ -98,40 +101,40 @@ public final class SimulatedCluster<S> {
     }
 
     /**
-     * Checks values with another codec than the {@link ProductionCodec}.
+     * Replaces the {@link ProductionCodec} that checks values.
      *
-     * @param through what {@link io.murmuration.Murmuration#codec} makes, for example
-     * @return the same cluster with that codec
+     * @param through the codec, for example from {@link io.murmuration.Murmuration#codec}
+     * @return a copy with that codec
      */
     public SimulatedCluster<S> encoding(Codec through) {
         return changed(copy -> copy.codec = () -> through);
     }
 
     /**
-     * Encodes nothing. Runs are faster, and do not find a value that encoding would change.
+     * Turns off the encoding checks. Runs are faster, but do not detect a value that encoding would change.
      *
-     * @return the same cluster without a codec
+     * @return a copy without a codec
      */
     public SimulatedCluster<S> withoutEncoding() {
         return changed(copy -> copy.codec = null);
     }
 
     /**
-     * Decides all that is left to chance.
+     * Sets the seed, which determines every random choice.
      *
      * @param chosen any number
-     * @return the same cluster with that seed
+     * @return a copy with that seed
      */
     public SimulatedCluster<S> seed(long chosen) {
         return changed(copy -> copy.seed = chosen);
     }
 
     /**
-     * How many nodes the group has.
+     * Sets the number of nodes.
      *
      * @param count from 1 to 9
-     * @return the same cluster of that size
-     * @throws IllegalArgumentException for another count
+     * @return a copy with that number of nodes
+     * @throws IllegalArgumentException if the count is out of range
      */
     public SimulatedCluster<S> nodes(int count) {
         require(count >= 1 && count <= 9, "A simulated group has 1 to 9 nodes, not " + count + ".");
@@ -139,39 +142,39 @@ public final class SimulatedCluster<S> {
     }
 
     /**
-     * How many callers ask at the same time. In one world of eight there is a crowd of up to 64 times as many, with
-     * commands that weigh more, so that bounds are reached too.
+     * Sets the number of concurrent callers. One run in eight has up to 64 times as many, with larger commands, so that
+     * the size limits are also reached.
      *
      * @param count at least 1
-     * @return the same cluster with so many callers
-     * @throws IllegalArgumentException for less
+     * @return a copy with that number of callers
+     * @throws IllegalArgumentException if the count is less than 1
      */
     public SimulatedCluster<S> callers(int count) {
-        require(count >= 1, "Somebody must ask: a simulation has at least 1 caller, not " + count + ".");
+        require(count >= 1, "A simulation needs at least 1 caller, not " + count + ".");
         return changed(copy -> copy.callers = count);
     }
 
     /**
-     * How many groups run on the same nodes, each of this machine. By default there is one in three worlds of four, and
-     * two to four in the others: they share processes, clocks, disks and links, and nothing else. Laws must hold in
-     * each.
+     * Sets the number of groups that run this state machine on the same nodes. By default there is one, or two to four
+     * in a quarter of the runs. Groups share only processes, clocks, disks and links. The {@link #always} invariants
+     * must hold in each group.
      *
-     * @param count from 1 to 8, in every world
-     * @return the same cluster with so many groups
-     * @throws IllegalArgumentException for another count
+     * @param count from 1 to 8
+     * @return a copy with that number of groups in every run
+     * @throws IllegalArgumentException if the count is out of range
      */
     public SimulatedCluster<S> groups(int count) {
         require(
                 count >= 1 && count <= GroupProfile.GROUPS_MAX,
-                "A simulated world has 1 to " + GroupProfile.GROUPS_MAX + " groups, not " + count + ".");
+                "A simulation has 1 to " + GroupProfile.GROUPS_MAX + " groups, not " + count + ".");
         return changed(copy -> copy.groups = count);
     }
 
     /**
-     * What may go wrong; which of it does, and how often, is drawn from the seed.
+     * Sets the faults that are allowed. The seed determines which of them occur, and how often.
      *
-     * @param allowed the faults; none for a world in which nothing fails
-     * @return the same cluster with these faults
+     * @param allowed the faults; none for a run without faults
+     * @return a copy with these faults
      */
     public SimulatedCluster<S> faults(Fault... allowed) {
         Set<Fault> chosen = EnumSet.noneOf(Fault.class);
@@ -180,30 +183,30 @@ public final class SimulatedCluster<S> {
     }
 
     /**
-     * How long faults last: unless it is set, ten seconds, and 20 election time-outs where these are longer.
+     * Sets how long faults are injected. The default is ten seconds or 20 election timeouts, whichever is longer.
      *
-     * @param simulated time of the simulated world, at most an hour; the recovery comes on top of it
-     * @return the same cluster with that time
-     * @throws IllegalArgumentException if it is not positive, or longer
+     * @param simulated the simulated time, which does not include the recovery afterwards
+     * @return a copy with that duration
+     * @throws IllegalArgumentException if the time is not positive, or exceeds one hour
      */
     public SimulatedCluster<S> lasting(Duration simulated) {
         require(
                 !simulated.isNegative() && !simulated.isZero() && simulated.compareTo(Duration.ofHours(1)) <= 0,
-                "Faults last for a positive time of at most one hour, not " + simulated + ".");
+                "The time with faults must be positive and at most one hour, not " + simulated + ".");
         return changed(copy -> copy.lasting = simulated);
     }
 
     /**
-     * T: how long a follower waits for its leader before it stands for election itself.
+     * Sets the election timeout T, the minimum time that a follower waits for its leader before it starts an election.
      *
      * @param timeout from 100 ms to one minute
-     * @return the same cluster with that time-out
-     * @throws IllegalArgumentException for another time
+     * @return a copy with that timeout
+     * @throws IllegalArgumentException if the timeout is out of range
      */
     public SimulatedCluster<S> electionTimeout(Duration timeout) {
         require(
                 timeout.toMillis() >= 100 && timeout.compareTo(Duration.ofMinutes(1)) <= 0,
-                "An election time-out lasts from 100 ms to one minute, not " + timeout + ".");
+                "The election timeout must be from 100 ms to one minute, not " + timeout + ".");
         return changed(copy -> copy.electionTimeout = timeout);
     }
 
@@ -214,83 +217,84 @@ public final class SimulatedCluster<S> {
     }
 
     /**
-     * What must be true of every state, whatever goes wrong.
+     * Adds an invariant that every state must satisfy.
      *
-     * @param what in words, for the violation
-     * @param holds is asked after each command that took effect; it may throw an {@link AssertionError} instead of
+     * @param what a description, which appears in the violation
+     * @param holds evaluated after each command that took effect; it may throw an {@link AssertionError} instead of
      *     returning false
-     * @return the same cluster with one more law
+     * @return a copy with the additional invariant
      */
     public SimulatedCluster<S> always(String what, Predicate<? super S> holds) {
-        List<StateInvariant> more = new ArrayList<>(laws);
+        List<StateInvariant> more = new ArrayList<>(invariants);
         more.add(new StateInvariant(what, untyped(holds)));
-        return changed(copy -> copy.laws = List.copyOf(more));
+        return changed(copy -> copy.invariants = List.copyOf(more));
     }
 
-    @SuppressWarnings("unchecked") // the machine of this cluster makes no other states
+    @SuppressWarnings("unchecked") // the state machine only produces states of type S
     private static <S> Predicate<Object> untyped(Predicate<? super S> holds) {
         return (Predicate<Object>) holds;
     }
 
     /**
-     * Who is given each event in words, one aligned line each; slow.
+     * Sets a listener that receives each event as one formatted line. Tracing is slow.
      *
-     * @param listener called by the thread that runs
-     * @return the same cluster with a listener
+     * @param listener called on the thread that calls {@link #run}
+     * @return a copy with the listener
      */
     public SimulatedCluster<S> trace(Consumer<String> listener) {
         return changed(copy -> copy.trace = listener);
     }
 
     /**
-     * Who is told of all calls when a run has ended, with or without a violation: group by group, in the order in which
-     * they were made.
+     * Sets a listener that receives all calls when a run ends, with or without a violation. They arrive group by group,
+     * in the order in which they were made.
      *
-     * @param listener called by the thread that runs
-     * @return the same cluster with a listener
+     * @param listener called on the thread that calls {@link #run}
+     * @return a copy with the listener
      */
     public SimulatedCluster<S> calls(Consumer<Call> listener) {
         return changed(copy -> copy.calls = listener);
     }
 
     /**
-     * Runs the world of the seed to its end.
+     * Runs the simulation to its end.
      *
-     * @param workload what callers ask for
-     * @return what happened
-     * @throws Violation if an invariant does not hold, or the group does not recover
-     * @throws IllegalArgumentException if a node would refuse the machine's types
+     * @param workload generates the callers' commands
+     * @return the run's statistics
+     * @throws Violation if an invariant is violated, or the group does not recover
+     * @throws IllegalArgumentException if a node would refuse the state machine's types
      */
     public Report run(Workload workload) {
         List<String> names =
                 IntStream.rangeClosed(1, nodes).mapToObj(number -> "n" + number).toList();
-        SimGroup group = SimGroup.of(names, machine, codec == null ? null : codec.get(), electionTimeout, laws);
+        SimGroup group = SimGroup.of(names, machine, codec == null ? null : codec.get(), electionTimeout, invariants);
         Trace lines = new Trace(trace);
-        Simulation world = new Simulation(group, groups, faults, callers, workload, seed, lines);
-        world.disks().delaySyncs(syncDelay.toNanos());
-        checked(world, lines, () -> world.run(lasting().toNanos()), () -> tell(world));
-        tell(world);
-        Report report = Report.of(seed, world, lines.digest());
-        checked(world, lines, world::runIncident, () -> {});
+        Simulation simulation = new Simulation(group, groups, faults, callers, workload, seed, lines);
+        simulation.disks().delaySyncs(syncDelay.toNanos());
+        checked(simulation, lines, () -> simulation.run(lasting().toNanos()), () -> reportCalls(simulation));
+        reportCalls(simulation);
+        Report report = Report.of(seed, simulation, lines.digest());
+        checked(simulation, lines, simulation::runIncident, () -> {});
         return report;
     }
 
-    private void checked(Simulation world, Trace lines, Runnable part, Runnable onViolation) {
+    private void checked(Simulation simulation, Trace lines, Runnable part, Runnable onViolation) {
         try {
             part.run();
         } catch (Violation violation) {
-            Violation told = ViolationReports.report(violation, seed, toString(), world, lines);
+            Violation reported = ViolationReports.report(violation, seed, toString(), simulation, lines);
             try {
                 onViolation.run();
             } catch (RuntimeException thrown) {
-                told.addSuppressed(thrown);
+                reported.addSuppressed(thrown);
             }
-            throw told;
+            throw reported;
         } catch (IllegalArgumentException refused) {
             throw refused;
         } catch (RuntimeException | AssertionError | StackOverflowError broken) {
             throw new IllegalStateException(
-                    "The simulation itself broke, and says nothing about the group: " + this + ", step " + world.steps()
+                    "The simulator itself failed, so the run says nothing about the group: " + this + ","
+                            + " step " + simulation.steps()
                             + ": " + broken,
                     broken);
         }
@@ -304,10 +308,10 @@ public final class SimulatedCluster<S> {
         return many.compareTo(LASTING_LEAST) > 0 ? many : LASTING_LEAST;
     }
 
-    private void tell(Simulation world) {
+    private void reportCalls(Simulation simulation) {
         Consumer<Call> listener = calls;
         if (listener != null) {
-            for (RunningGroup group : world.groups()) {
+            for (RunningGroup group : simulation.groups()) {
                 String name = group.group().name();
                 group.clients().history().forEach(call -> listener.accept(Call.of(name, call)));
             }
@@ -324,7 +328,7 @@ public final class SimulatedCluster<S> {
     public String toString() {
         return "seed " + seed + ", " + nodes + " nodes, " + callers + " callers, "
                 + (groups == 0 ? "" : groups + " groups, ") + "faults for " + lasting() + " of "
-                + faults + ", election time-out " + electionTimeout
+                + faults + ", election timeout " + electionTimeout
                 + (syncDelay.isZero() ? "" : ", fsync delay " + syncDelay);
     }
 }

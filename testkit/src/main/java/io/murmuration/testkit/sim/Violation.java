@@ -1,8 +1,8 @@
 package io.murmuration.testkit.sim;
 
 /**
- * An invariant does not hold, or the group did not recover from its faults. The message tells seed, step, the invariant
- * in one sentence with its section, and the last events.
+ * A simulation run violated an invariant, or the group did not recover after the faults. The message gives the seed,
+ * the step, the invariant with its section of the Raft paper, and the last events.
  *
  * @since 0.1.0
  */
@@ -35,9 +35,9 @@ public final class Violation extends AssertionError {
     }
 
     /**
-     * Which invariant.
+     * Returns the violated invariant.
      *
-     * @return its name, as docs/internals/verification.md lists it
+     * @return its name, as listed in {@code docs/internals/verification.md}
      */
     public String invariant() {
         return invariant;

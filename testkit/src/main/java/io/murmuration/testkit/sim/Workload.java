@@ -4,18 +4,18 @@ import io.murmuration.machine.Command;
 import java.util.random.RandomGenerator;
 
 /**
- * What simulated callers ask for. Reads come by themselves: each returns the whole state.
+ * Generates the commands of the simulated callers. The simulator adds reads of the whole state by itself.
  *
  * @since 0.1.0
  */
 @FunctionalInterface
 public interface Workload {
     /**
-     * The next command of a caller.
+     * Returns a caller's next command.
      *
-     * @param random the only source of chance that may be used, so that a seed decides all
+     * @param random the only source of randomness that may be used, so that the seed determines the whole run
      * @param caller the caller's number, from 0
-     * @return a new object, never one that was returned before: calls are told apart by it
+     * @return a new object for each call, because the simulator identifies calls by their command object
      */
     Command<?> next(RandomGenerator random, int caller);
 }

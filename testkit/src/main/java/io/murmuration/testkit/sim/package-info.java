@@ -1,5 +1,5 @@
 /**
- * A whole group in one thread with virtual time: the production cores, and around them a world that a seed decides.
+ * A deterministic simulator that runs a whole group in one thread, with virtual time and faults chosen by a seed.
  *
  * @see io.murmuration.testkit.sim.SimulatedCluster
  */

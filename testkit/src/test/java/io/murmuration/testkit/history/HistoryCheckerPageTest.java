@@ -33,9 +33,9 @@ class HistoryCheckerPageTest {
         assertThatThrownBy(verdict::requireLinearizable)
                 .isInstanceOf(AssertionError.class)
                 .hasMessage(
-                        "VIOLATED: Stale read: this operation saw the state at index 2, below index 3 of one that was "
-                                + "over before it was called: c3: read x -> 1 [40..50 ns, index 2]; "
-                                + "over before: c2: write x 2 -> ok [20..30 ns, index 3].");
+                        "VIOLATED: Stale read: this operation saw the state at index 2, below index 3 of an operation "
+                                + "that returned before it was called: c3: read x -> 1 [40..50 ns, index 2]; "
+                                + "earlier operation: c2: write x 2 -> ok [20..30 ns, index 3].");
         // sample stale-read ends
     }
 }

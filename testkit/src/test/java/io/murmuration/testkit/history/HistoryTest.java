@@ -67,13 +67,13 @@ class HistoryTest {
             delimiter = '|',
             value = {
                 "nonsense | it is not JSON",
-                "[] | it is no JSON object",
+                "[] | it is not a JSON object",
                 "{} | \"status\" is missing",
                 "{\"status\":\"done\"} | \"status\" is \"done\", not ok, fail or unknown",
-                "{\"status\":\"ok\",\"retrun_ns\":5} | \"retrun_ns\" is none of its members",
+                "{\"status\":\"ok\",\"retrun_ns\":5} | \"retrun_ns\" is an unknown field",
                 "{\"status\":\"ok\",\"client\":\"c\",\"op\":\"read\",\"call_ns\":5} | \"return_ns\" is missing",
-                "{\"status\":\"unknown\",\"call_ns\":5.5} | \"call_ns\" is 5.5, not a whole number of 64 bits",
-                "{\"status\":\"unknown\",\"call_ns\":5,\"client\":7} | \"client\" is 7, not a text",
+                "{\"status\":\"unknown\",\"call_ns\":5.5} | \"call_ns\" is 5.5, not a 64-bit integer",
+                "{\"status\":\"unknown\",\"call_ns\":5,\"client\":7} | \"client\" is 7, not a string",
                 "{\"status\":\"ok\",\"client\":\"c\",\"op\":\"read\",\"call_ns\":5,\"return_ns\":4} | before it was",
                 "{\"status\":\"ok\",\"status\":\"fail\"} | Duplicate field",
                 "{} {} | it is not JSON",
@@ -86,7 +86,7 @@ class HistoryTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("bad.jsonl, line 2: This is not an operation: ")
                 .hasMessageContaining(why)
-                .hasMessageEndingWith("Expected is one JSON object per line, such as " + Json.EXAMPLE + ".");
+                .hasMessageEndingWith("Expected one JSON object per line, such as " + Json.EXAMPLE + ".");
     }
 
     @Test

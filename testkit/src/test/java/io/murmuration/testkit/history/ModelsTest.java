@@ -117,10 +117,10 @@ class ModelsTest {
                 .hasMessageContaining("it knows read, write and cas");
         assertThatThrownBy(() -> new RegisterModel()
                         .step(Operation.json(null), ask("cas", Map.of("expected", 1, "to", 2), false)))
-                .hasMessageContaining("must have a member \"from\"");
+                .hasMessageContaining("must have a field \"from\"");
         assertThatThrownBy(() -> new CounterModel().step(0L, ask("add", "one", 1)))
-                .hasMessageContaining("The input of this operation must be a whole number");
+                .hasMessageContaining("The input of this operation must be an integer");
         assertThatThrownBy(() -> BANK.step(RICH, ask("deposit", Map.of("amount", 1), null)))
-                .hasMessageContaining("must have a text \"account\"");
+                .hasMessageContaining("must have a string field \"account\"");
     }
 }

@@ -36,7 +36,7 @@ class PlantedFaultsTest {
                         REGISTER,
                         "After it the state is 2.",
                         "Wrong answer in partition \"x\": c3: read x -> 1 [40..50 ns, index 2]. At its index the state"
-                                + " is 2, and the last write before is c2: write x 2 -> ok [20..30 ns, index 2].",
+                                + " is 2, and the last write before it is c2: write x 2 -> ok [20..30 ns, index 2].",
                         write("c1", 1, 0, 10, 1),
                         write("c2", 2, 20, 30, 2),
                         read("c3", 1, 40, 50, 2)),
@@ -51,7 +51,7 @@ class PlantedFaultsTest {
                 fault(
                         "dirty read",
                         REGISTER,
-                        "no other operation was open then.",
+                        "no other operation was in flight.",
                         "c2: read x -> 5 [20..30 ns, index 1]. At its index the state is null, and nothing was written",
                         Operation.fail("c1", "write", "x", 5, 0, 10),
                         read("c2", 5, 20, 30, 1)),
@@ -99,7 +99,7 @@ class PlantedFaultsTest {
                 fault(
                         "two winners of one compare-and-set",
                         REGISTER,
-                        "none of those that were open then can come before it:\n    - c3: cas x",
+                        "none of the operations in flight can come before it:\n    - c3: cas x",
                         "c2: cas x {\"from\":null,\"to\":2} -> true [0..10 ns, index 2]. At its index the state is 1",
                         Operation.ok("c1", "cas", "x", swap(null, 1), true, 0, 10, 1),
                         Operation.ok("c2", "cas", "x", swap(null, 2), true, 0, 10, 2),
@@ -108,7 +108,7 @@ class PlantedFaultsTest {
                         "one index for two writes",
                         COUNTER,
                         "Then this operation fits nowhere: c2: add n 1 -> 1",
-                        "Two writes claim index 1, where one can have taken effect:",
+                        "Two writes claim index 1, where only one can have taken effect:",
                         Operation.ok("c1", "add", "n", 1, 1, 0, 10, 1),
                         Operation.ok("c2", "add", "n", 1, 1, 0, 10, 1)),
                 fault(

@@ -94,7 +94,7 @@ class SearchCheckerTest {
         assertThat(verdict.explanation()).isEqualTo("""
                 Partition "x" is not linearizable: no order of its 6 operations respects real time \
                 and gives every answer.
-                  The longest order that is possible has 4 of them:
+                  The longest valid order has 4 of them:
                     1. w1: write x 1 -> ok [0..10 ns]
                     2. w3: write x 2 -> unknown [5.. ns]
                     3. w2: write x 2 -> ok [20..60 ns]
@@ -102,7 +102,7 @@ class SearchCheckerTest {
                   After it the state is 2.
                   Then this operation fits nowhere: r: read x -> 1 [50..55 ns].
                   It had to take effect before it returned. This state does not give its answer, and no other \
-                operation was open then.""");
+                operation was in flight.""");
         assertThat(verdict.undecided()).isEmpty();
     }
 
@@ -135,7 +135,7 @@ class SearchCheckerTest {
 
         assertThat(byVisits.kind()).isEqualTo(Kind.UNDECIDED);
         assertThat(byVisits.undecided()).containsExactly("x");
-        assertThat(byVisits.explanation()).contains("given up after 20,000 visits", "in 1 partitions: x.");
+        assertThat(byVisits.explanation()).contains("gave up after 20,000 visits", "in 1 partitions: x.");
         assertThat(byTime.kind()).isEqualTo(Kind.UNDECIDED);
     }
 

@@ -54,7 +54,7 @@ class WitnessCheckerTest {
         History history = History.of(add(1, 0, 10, 1), read(1, 20, 30, 1), read(7, 40, 50, 1));
 
         assertThat(WitnessChecker.check(history, COUNTER).explanation())
-                .endsWith("the last write before is c1: add n 1 -> 1 [0..10 ns, index 1].");
+                .endsWith("the last write before it is c1: add n 1 -> 1 [0..10 ns, index 1].");
     }
 
     @Test
@@ -86,7 +86,7 @@ class WitnessCheckerTest {
 
         assertThat(verdict.kind()).isEqualTo(Kind.UNDECIDED);
         assertThat(verdict.undecided()).containsExactly("n");
-        assertThat(verdict.explanation()).contains("Left to the search are 1 partitions: n.");
+        assertThat(verdict.explanation()).contains("The search must decide 1 partitions: n.");
     }
 
     @Test
@@ -135,7 +135,7 @@ class WitnessCheckerTest {
         History history = History.of(add(1, 0, 10, 1), add(2, 20, 30, 2));
 
         assertThat(WitnessChecker.check(history, COUNTER, log(1, 3)).explanation())
-                .contains("The applied log has this operation at index 3, not where its answer says: c2");
+                .contains("The applied log has this operation at index 3, not at the index in its answer: c2");
     }
 
     @Test
@@ -163,7 +163,7 @@ class WitnessCheckerTest {
         History history = History.of(Operation.fail("c1", "add", "n", 1, 0, 10));
 
         assertThat(WitnessChecker.check(history, COUNTER, log(1)).explanation())
-                .contains("at index 1 an operation that was said to have failed, surely without effect: c1");
+                .contains("at index 1 an operation that was reported as failed without effect: c1");
     }
 
     @Test

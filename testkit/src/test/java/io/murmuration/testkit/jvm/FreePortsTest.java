@@ -47,6 +47,6 @@ final class FreePortsTest {
 
     @Test
     void refusesToTakeNone() {
-        assertThatThrownBy(() -> FreePorts.take(0)).hasMessageContaining("take 1 to 100");
+        assertThatThrownBy(() -> FreePorts.take(0)).hasMessageContaining("request 1 to 100");
     }
 }

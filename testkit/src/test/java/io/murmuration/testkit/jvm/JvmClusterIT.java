@@ -129,7 +129,7 @@ final class JvmClusterIT {
                 .hasMessageContaining("this child fails on purpose");
         await().atMost(LONG).until(() -> silent.output().contains("a word on standard error"));
         assertThatThrownBy(() -> silent.awaitReady(Duration.ofMillis(10)))
-                .hasMessageContaining("it runs as process")
+                .hasMessageContaining("it is running as process")
                 .hasMessageContaining("a word on standard error");
     }
 
