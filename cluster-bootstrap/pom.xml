@@ -70,7 +70,7 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-      <!-- For the command line alone; a node does not need it. -->
+      <!-- Only for the command line; a node does not need it. -->
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -78,7 +78,7 @@
       <artifactId>murmuration-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the tests that run a group on another journal than the embedded one. -->
+    <!-- For the tests that run a group on a journal other than the embedded one. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-jdbc_${scala.binary.version}</artifactId>

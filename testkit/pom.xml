@@ -22,13 +22,13 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-      <!-- For the command line of the simulator; a library user does not need it. -->
+      <!-- Only for the simulator's command line; library users do not need it. -->
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
-      <!-- For DeterminismRule alone: who uses it has ArchUnit. -->
+      <!-- Only for DeterminismRule, whose users add ArchUnit themselves. -->
       <optional>true</optional>
     </dependency>
     <dependency>
