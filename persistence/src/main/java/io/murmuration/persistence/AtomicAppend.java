@@ -3,10 +3,10 @@ package io.murmuration.persistence;
 import java.util.List;
 
 /**
- * Events of one persistence id that are stored all or not at all.
+ * Events of one persistence id that are stored atomically.
  *
- * @param persistenceId whose events they are
- * @param first the sequence number of the first; the others follow without a gap
+ * @param persistenceId the owner of the events
+ * @param first the sequence number of the first event; the others are consecutive
  * @param events the events, at least one
  */
 record AtomicAppend(String persistenceId, long first, List<EventBytes> events) {
@@ -26,7 +26,7 @@ record AtomicAppend(String persistenceId, long first, List<EventBytes> events) {
         return first + events.size() - 1;
     }
 
-    /** The bytes of the record's body. */
+    /** The size of the record's body. */
     long bodyBytes() {
         long bytes = EventsBody.HEAD_BYTES;
         for (EventBytes event : events) {

@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The facts that every segment begins with, so that any earlier segment may go once its events are deleted.
+ * The first record of every segment. It repeats the journal's metadata, so that any earlier segment can be removed once
+ * its events are deleted.
  *
- * @param replaced the number of the segment whose content this segment repeats, 0 if none
- * @param earlier the segments that existed when this one was made
- * @param streams every persistence id that the journal ever saw
+ * @param replaced the number of the segment that this one rewrites, or 0
+ * @param earlier the segments that existed when this one was created
+ * @param streams every persistence id that was ever written
  */
 record Checkpoint(long replaced, List<Earlier> earlier, List<Stream> streams) {
 
@@ -24,11 +25,11 @@ record Checkpoint(long replaced, List<Earlier> earlier, List<Stream> streams) {
     record Earlier(SegmentId id, long end) {}
 
     /**
-     * A persistence id.
+     * A persistence id and its sequence numbers.
      *
-     * @param id the number that stands for it
-     * @param highest its highest sequence number, which never falls
-     * @param deletedTo everything up to here is deleted
+     * @param id the number that represents it in records
+     * @param highest its highest sequence number, which never decreases
+     * @param deletedTo the sequence number up to which events are deleted
      * @param persistenceId the persistence id
      */
     record Stream(int id, long highest, long deletedTo, String persistenceId) {}

@@ -5,9 +5,9 @@ import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
- * The places of a persistence id's copied records while a journal is recovered.
+ * Collects the locations of a persistence id's copied records during recovery.
  *
- * <p>Copies lie behind newer records of the log, so they are put into their order when everything was read.
+ * <p>Copies are stored after newer records, so they are sorted once all segments have been read.
  */
 final class CopiedPlaces {
 
@@ -16,7 +16,7 @@ final class CopiedPlaces {
     private int[] sizes = new int[16];
     private int size;
 
-    /** Adds a copy; of two with the same sequence number the later one counts. */
+    /** Adds a copy. Of two with the same sequence number, the later one wins. */
     void add(long last, long place, int bytes) {
         if (size == lasts.length) {
             lasts = Arrays.copyOf(lasts, 2 * size);
@@ -28,7 +28,7 @@ final class CopiedPlaces {
         sizes[size++] = bytes;
     }
 
-    /** Orders them by sequence number, and those of the same number as they were added. */
+    /** Sorts by sequence number, keeping the insertion order of equal ones. */
     void sort() {
         int[] order = IntStream.range(0, size)
                 .boxed()

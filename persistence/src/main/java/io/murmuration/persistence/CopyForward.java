@@ -7,17 +7,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the live records of mostly dead segments to the end of the log, so that a quiet persistence id does not keep
- * old segments for ever.
+ * Copies the live records of mostly dead segments to the end of the log, so that an idle persistence id does not keep
+ * old segments forever.
  *
- * <p>A segment is copied only when its live records take at most a third of what was written to it. Each byte copied
- * thus gives at least two dead ones back, and a byte dies once: <em>the log never copies more bytes than were written
- * to it</em>, so write amplification is at most 2. No other segment is more than two thirds dead, so behind the records
- * in flight the log takes at most three times its live records, and a checkpoint per segment.
+ * <p>A segment is copied only when at most a third of it is live. Each copied byte thus frees at least two dead ones,
+ * and a byte dies only once: <em>the log never copies more bytes than were appended to it</em>, so write amplification
+ * is at most 2. No other segment is more than two thirds dead, so apart from records in flight the log takes at most
+ * three times its live records, plus one checkpoint per segment.
  *
- * <p>Copies travel with a group that is written anyway, become durable with its force, and count only then; the old
- * segment goes after that. Each group carries a slice, so that no append waits for the whole. Used by the writer thread
- * only; the reading of a slice delays its group.
+ * <p>Copies are added to ordinary write groups and take effect only after the group's fsync. The old segment is removed
+ * after that. Each write group carries one slice, so an append waits for the read of a slice but never for a whole
+ * segment. Used by the writer thread only.
  */
 final class CopyForward implements Closeable {
 
@@ -27,16 +27,16 @@ final class CopyForward implements Closeable {
     private final SegmentWriter.Place place;
     private final JournalIndex index;
     private final List<Moved> moved = new ArrayList<>();
-    private boolean worthALook = true;
+    private boolean mayHaveWork = true;
     private @Nullable Segment source;
     private @Nullable SegmentReader reader;
-    /** Where the records lie in it that were live when its turn came. */
+    /** The locations of the records that were live when copying of the source segment began. */
     private long[] places = {};
 
     private int next;
     private long at;
 
-    /** A copy that counts when its group is durable. */
+    /** A copy that takes effect when its write group is durable. */
     private record Moved(StreamIndex stream, long last, long from, long to) {}
 
     CopyForward(SegmentWriter.Place place, JournalIndex index) {
@@ -44,14 +44,14 @@ final class CopyForward implements Closeable {
         this.index = index;
     }
 
-    /** Says that something was deleted, or that a segment was closed: there may be something to copy. */
+    /** Signals that a deletion or a segment roll may have made a segment worth copying. */
     void look() {
-        worthALook = true;
+        mayHaveWork = true;
     }
 
     /**
-     * Adds a slice of copies to a group: the live records of a part of the segment that is twice as long as the group,
-     * within bounds, so that copying keeps ahead of writing. What is dead is not read.
+     * Adds a slice of copies to a write group. The slice is the live records in a range twice the size of the group,
+     * within bounds, so that copying keeps ahead of writing. Dead records are not read.
      */
     void addTo(GroupBuffer buffer, SegmentId target) throws IOException {
         SegmentReader from = current();
@@ -64,7 +64,7 @@ final class CopyForward implements Closeable {
             SegmentReader.Found found = from.at(place);
             if (found == null) {
                 throw new DamagedJournalException(
-                        from.path(), place, "the record here was intact when the node started and no longer is.");
+                        from.path(), place, "the record here was intact when the node started, but is now corrupt.");
             }
             copyIfLive(source, found, buffer, target);
         }
@@ -73,7 +73,7 @@ final class CopyForward implements Closeable {
         }
     }
 
-    /** Notes what has just become durable. */
+    /** Points the index at the copies that have just become durable. */
     void publish() {
         for (Moved copy : moved) {
             index.move(copy.stream, copy.last, copy.from, copy.to);
@@ -86,9 +86,9 @@ final class CopyForward implements Closeable {
         if (source != null && source.isDead()) {
             close();
         }
-        if (reader == null && worthALook) {
+        if (reader == null && mayHaveWork) {
             Segment mostlyDead = index.mostlyDead();
-            worthALook = mostlyDead != null;
+            mayHaveWork = mostlyDead != null;
             if (mostlyDead != null) {
                 reader = SegmentReader.open(place, mostlyDead.id().number());
                 source = mostlyDead;
@@ -115,13 +115,13 @@ final class CopyForward implements Closeable {
         moved.add(new Moved(stream, events.last(), from, to));
     }
 
-    /** Ends the copying of the current segment; what was not copied yet stays where it is. */
+    /** Stops copying the current segment. Records that were not copied stay where they are. */
     @Override
     public void close() throws IOException {
         SegmentReader open = reader;
         reader = null;
         source = null;
-        worthALook = true;
+        mayHaveWork = true;
         if (open != null) {
             open.close();
         }

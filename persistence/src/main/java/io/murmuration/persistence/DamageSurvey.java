@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says of a damaged journal which events of which persistence ids can no longer be read.
+ * Determines which events of a corrupt journal can no longer be read.
  *
- * <p>Reads whatever is intact, also behind damage. What no intact record names is not known of: events that were
- * written last may be lost besides. Changes nothing, and runs only when the journal was refused.
+ * <p>It reads every intact record, including those after the corruption. It cannot detect the loss of events that no
+ * intact record refers to, so the most recent events may be lost without being listed. It changes no file.
  */
 final class DamageSurvey {
 
@@ -30,27 +30,27 @@ final class DamageSurvey {
     private final Map<Integer, List<Run>> runs = new HashMap<>();
     private final Finds finds;
 
-    /** Is told what a survey meets on its way. */
+    /** Receives what a survey finds. */
     interface Finds {
 
-        /** For who wants to know only what is lost. */
+        /** For callers that only need the lost ranges. */
         Finds IGNORED = new Finds() {};
 
-        /** A segment begins whose header is good. */
+        /** Called when a segment with a valid header is opened. */
         default void opened(SegmentReader reader) {}
 
-        /** A record that can be read; its body is valid until this returns, and is not to be moved. */
+        /** Called for each intact record. Its body is valid only during the call, and its position must not change. */
         default void record(SegmentReader reader, SegmentReader.Found found) {}
 
-        /** From this offset on nothing can be read up to the record of which the survey tells next. */
+        /** Called for an unreadable range, which extends from {@code from} to the record {@code next}. */
         default void hole(SegmentReader reader, long from, SegmentReader.Found next) {}
 
-        /** The segment cannot be opened, or one of its records is malformed. */
+        /** Called when a segment cannot be opened, or one of its records is malformed. */
         default void refused(DamagedJournalException why) {}
     }
 
     /**
-     * Events of which intact records tell and that no intact record holds.
+     * Events that intact records refer to, but that no intact record holds.
      *
      * @param name the persistence id
      * @param from the first sequence number
@@ -65,12 +65,12 @@ final class DamageSurvey {
         this.finds = finds;
     }
 
-    /** Reads whatever can be read. */
+    /** Surveys the given segments. */
     static DamageSurvey of(SegmentWriter.Place place, SortedSet<Long> numbers) {
         return of(place, numbers, Finds.IGNORED);
     }
 
-    /** Reads whatever can be read and tells of all of it. */
+    /** Surveys the given segments and reports each finding to {@code finds}. */
     static DamageSurvey of(SegmentWriter.Place place, SortedSet<Long> numbers, Finds finds) {
         DamageSurvey survey = new DamageSurvey(finds);
         for (long number : numbers) {
@@ -86,7 +86,7 @@ final class DamageSurvey {
             if (e instanceof DamagedJournalException damage) {
                 finds.refused(damage);
             }
-            LOG.debug("[journal] cannot read on in segment {}, which counts as lost ({})", number, e.toString());
+            LOG.debug("[journal] cannot read the rest of segment {}; treating it as lost ({})", number, e.toString());
         }
     }
 
@@ -145,25 +145,25 @@ final class DamageSurvey {
         }
     }
 
-    /** What is lost, by persistence id and in order. */
+    /** Returns the lost ranges, ordered by persistence id and sequence number. */
     List<Lost> lost() {
         List<Lost> lost = new ArrayList<>();
         highest.forEach((id, top) -> addLost(id, top, lost));
         return lost;
     }
 
-    /** One sentence on what is lost. */
+    /** Describes the lost ranges in one sentence. */
     String sentence() {
         List<String> lost = lost().stream()
                 .map(each -> each.name() + " " + each.from() + " to " + each.to())
                 .toList();
         if (lost.isEmpty()) {
-            return "Every event of which intact records tell can be read; what was written last may be lost.";
+            return "All events that intact records refer to can be read; the most recent writes may be lost.";
         }
         int more = lost.size() - RANGES_MAX;
         return "Events that cannot be read: "
                 + String.join(", ", lost.subList(0, Math.min(RANGES_MAX, lost.size())))
-                + (more > 0 ? " and " + more + " ranges more" : "") + "; others that were written last may be lost.";
+                + (more > 0 ? " and " + more + " more ranges" : "") + "; the most recent writes may also be lost.";
     }
 
     private void addLost(int id, long top, List<Lost> lost) {

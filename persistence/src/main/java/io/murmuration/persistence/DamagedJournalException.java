@@ -4,11 +4,11 @@ import java.io.StreamCorruptedException;
 import java.nio.file.Path;
 
 /**
- * Says that a file of the journal is not what this node wrote, where the damage lies, and what to do.
+ * Thrown when a journal file is corrupt. The message gives the file, the offset and the remedy.
  *
- * <p>It is thrown instead of serving the rest: what is damaged may have been acknowledged, so nothing is cut away. Only
- * a torn tail, which nobody was told to be stored, is cut. Its cause is a {@link StreamCorruptedException}, by which
- * also who does not know this class sees that trying again does not help.
+ * <p>The corrupt data may have been acknowledged, so the journal neither truncates it nor serves the remaining records.
+ * Only a torn tail, which was never acknowledged, is truncated. The cause is a {@link StreamCorruptedException}, which
+ * tells code that does not know this class that a retry will not help.
  *
  * @since 0.1.0
  */
@@ -16,12 +16,12 @@ public final class DamagedJournalException extends StorageException {
 
     private static final long serialVersionUID = 1L;
 
-    /** What to do, and what not. */
-    static final String WAY_OUT =
-            "What is there may have been acknowledged, so nothing is cut away and nothing was changed. Leave this node"
-                    + " stopped: its groups go on with the others, which hold what was acknowledged, while a majority"
-                    + " runs. Never put an older copy of the data folder in its place: this node would have forgotten"
-                    + " votes that it gave and entries that it acknowledged, and others count on them.";
+    /** The remedy for corruption. */
+    static final String REMEDY =
+            "The affected data may have been acknowledged, so nothing was truncated or changed. Leave this node"
+                    + " stopped: while a majority is running, its groups continue on the other members, which hold"
+                    + " all acknowledged data. Never restore an older copy of the data directory: this node would"
+                    + " forget votes and acknowledgements that other nodes rely on.";
 
     private final String file;
     private final long offset;
@@ -33,19 +33,19 @@ public final class DamagedJournalException extends StorageException {
 
     private DamagedJournalException(Path file, long offset, String finding, String extent) {
         super(
-                "The journal is damaged in " + file + " at offset " + offset + ": " + finding + extent + " " + WAY_OUT,
+                "The journal is corrupt in " + file + " at offset " + offset + ": " + finding + extent + " " + REMEDY,
                 new StreamCorruptedException(finding));
         this.file = file.toString();
         this.offset = offset;
         this.finding = finding;
     }
 
-    /** What is wrong there. */
+    /** Describes what is wrong at the offset. */
     String finding() {
         return finding;
     }
 
-    /** The same damage, with a sentence on what is lost by it. */
+    /** Returns a copy whose message also describes what is lost. */
     DamagedJournalException withExtent(String sentence) {
         DamagedJournalException told = new DamagedJournalException(Path.of(file), offset, finding, " " + sentence);
         told.setStackTrace(getStackTrace());
@@ -53,7 +53,7 @@ public final class DamagedJournalException extends StorageException {
     }
 
     /**
-     * The damaged file.
+     * Returns the corrupt file.
      *
      * @return its path
      */
@@ -62,7 +62,7 @@ public final class DamagedJournalException extends StorageException {
     }
 
     /**
-     * Where the damage begins.
+     * Returns where the corruption begins.
      *
      * @return the offset in bytes from the beginning of the file
      */

@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The file-system operations that the storage engine needs, and no others.
+ * The file system operations that the storage engine uses.
  *
- * <p>Everything that the engine does to a disk passes here, so that a test can fail, cut short or crash at every single
- * operation. No method retries.
+ * <p>All of the engine's I/O goes through this interface, so that a test can inject a failure, a short write or a crash
+ * at any operation. No method retries.
  */
 interface Disk {
 
@@ -23,25 +23,25 @@ interface Disk {
     /** Opens an existing file for reading and writing. */
     File openForWriting(Path file) throws IOException;
 
-    /** Says whether the path is an existing folder. */
+    /** Returns whether the path is an existing directory. */
     boolean isFolder(Path path) throws IOException;
 
-    /** Says whether anything exists at the path. */
+    /** Returns whether anything exists at the path. */
     boolean exists(Path path) throws IOException;
 
-    /** Creates a folder whose parent exists. */
+    /** Creates a directory whose parent exists. */
     void createFolder(Path folder) throws IOException;
 
-    /** Lists the names in a folder, in no particular order. */
+    /** Lists the names in a directory, in no particular order. */
     List<String> list(Path folder) throws IOException;
 
-    /** Renames a file within one file system in one step and replaces whatever had the new name. */
+    /** Renames a file atomically within one file system, replacing any file with the new name. */
     void rename(Path from, Path to) throws IOException;
 
     /** Deletes a file. */
     void delete(Path file) throws IOException;
 
-    /** Makes the names in a folder durable: creations, renames and deletions. */
+    /** Fsyncs a directory, which makes creations, renames and deletions in it durable. */
     void forceFolder(Path folder) throws IOException;
 
     /** The bytes that this process may still write to the file system of a path; negative if that is unknown. */
@@ -50,9 +50,9 @@ interface Disk {
     }
 
     /**
-     * Takes the exclusive lock on a file, which is created if it is missing.
+     * Takes an exclusive lock on a file, creating the file if necessary.
      *
-     * @return what releases the lock when closed
+     * @return a handle that releases the lock when closed
      * @throws FolderInUseException if another process, or another part of this one, holds it
      */
     Closeable lock(Path file) throws IOException;
@@ -66,7 +66,7 @@ interface Disk {
         /** Writes at most the remaining bytes of the buffer and returns the number written, which may be fewer. */
         int write(ByteBuffer source, long position) throws IOException;
 
-        /** Makes the content durable; with {@code metadata} the size too. Never called again after it has failed. */
+        /** Fsyncs the content, and with {@code metadata} also the size. Never called again after a failure. */
         void force(boolean metadata) throws IOException;
 
         /** The size of the file in bytes. */

@@ -4,30 +4,29 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** Whole reads and writes over {@link Disk.File}, whose single operations may do less than was asked. */
+/** Performs complete reads and writes on a {@link Disk.File}, whose single operations may be partial. */
 final class DiskIo {
 
-    /** A disk that takes nothing this many times in a row is taken to be broken. */
-    private static final int FRUITLESS_WRITES_MAX = 3;
+    /** After this many consecutive writes of zero bytes, the disk is considered broken. */
+    private static final int EMPTY_WRITES_MAX = 3;
 
     private DiskIo() {}
 
     /** Writes all remaining bytes; a short write is continued where it stopped. */
     static void writeFully(Disk.File file, ByteBuffer source, long position) throws IOException {
         long at = position;
-        int fruitless = 0;
+        int emptyWrites = 0;
         while (source.hasRemaining()) {
             int written = file.write(source, at);
             at += written;
-            fruitless = written > 0 ? 0 : fruitless + 1;
-            if (fruitless >= FRUITLESS_WRITES_MAX) {
-                throw new IOException(
-                        "the disk accepted no byte in " + FRUITLESS_WRITES_MAX + " writes at offset " + at);
+            emptyWrites = written > 0 ? 0 : emptyWrites + 1;
+            if (emptyWrites >= EMPTY_WRITES_MAX) {
+                throw new IOException("the disk accepted no bytes in " + EMPTY_WRITES_MAX + " writes at offset " + at);
             }
         }
     }
 
-    /** Fills the buffer as far as the file reaches and returns the number of bytes read. */
+    /** Reads until the buffer is full or the file ends, and returns the number of bytes read. */
     static int readFully(Disk.File file, ByteBuffer target, long position) throws IOException {
         int total = 0;
         while (target.hasRemaining()) {
@@ -40,7 +39,7 @@ final class DiskIo {
         return total;
     }
 
-    /** Closes what only a failed operation leaves open; its own failure is added to the first. */
+    /** Closes a resource after a failed operation. A failure to close is added as suppressed. */
     static void closeAfter(Throwable failure, AutoCloseable resource) {
         try {
             resource.close();
@@ -49,7 +48,7 @@ final class DiskIo {
         }
     }
 
-    /** Deletes the temporary file of a failed operation; its own failure is added to the first. */
+    /** Deletes the temporary file of a failed operation. A failure to delete is added as suppressed. */
     static void deleteAfter(Throwable failure, Disk disk, Path temporary) {
         try {
             if (disk.exists(temporary)) {

@@ -15,15 +15,15 @@ final class DiskSpace {
 
     private DiskSpace() {}
 
-    /** Whether the file system reports less free space than a start needs that writes so many bytes. */
+    /** Whether the file system reports too little free space for a start that writes {@code bytes}. */
     static boolean isShort(Disk disk, Path folder, long bytes) {
         long free = disk.usableBytes(folder);
         return free >= 0 && free < bytes + RESERVE_BYTES;
     }
 
     /**
-     * Throws a refusal with the needed and the free space if lack of space explains a failure. Call it after temporary
-     * files were deleted.
+     * Throws a {@link StorageException} with the needed and the free space if a full disk explains the failure. Call it
+     * after deleting temporary files.
      *
      * @param folder the directory that could not be written, which need not exist
      * @param bytes how much the start writes there

@@ -1,9 +1,9 @@
 package io.murmuration.persistence;
 
 /**
- * An encoded event in two parts, so that the serializer's array need not be copied behind the head.
+ * An encoded event in two parts, so that the serializer's array need not be copied after the head.
  *
- * @param head what the plugin has to say about the event
+ * @param head the event's metadata, encoded by the plugin
  * @param payload the serializer's bytes
  */
 @SuppressWarnings("ArrayRecordComponent") // Handed over, never compared; a copy per event would cost.

@@ -3,12 +3,12 @@ package io.murmuration.persistence;
 import java.nio.ByteBuffer;
 
 /**
- * The head of an {@link RecordKind#EVENTS} record; the events follow, each as a length and its bytes.
+ * The head of an {@link RecordKind#EVENTS} record. The events follow, each as a length and its bytes.
  *
  * @param stream the number of the persistence id
  * @param first the first sequence number
- * @param previous the last sequence number of the record before it, 0 if there was none: rejected events leave gaps in
- *     the numbers, so this and not the count tells whether a record is missing
+ * @param previous the last sequence number of the preceding record, or 0. Rejected events leave gaps in the sequence
+ *     numbers, so only this field reveals a missing record.
  * @param count the number of events
  */
 record EventsBody(int stream, long first, long previous, int count) {
@@ -30,7 +30,7 @@ record EventsBody(int stream, long first, long previous, int count) {
         return new EventsBody(body.getInt(), body.getLong(), body.getLong(), body.getInt());
     }
 
-    /** Takes the next event out of a body. */
+    /** Returns the next event of a body and advances past it. */
     static ByteBuffer nextEvent(ByteBuffer body) {
         int length = body.getInt();
         ByteBuffer event = body.slice(body.position(), length);

@@ -2,7 +2,7 @@ package io.murmuration.persistence;
 
 import java.io.IOException;
 
-/** Says that a lock file is held by someone else. */
+/** Thrown when a lock file is already locked. */
 final class FolderInUseException extends IOException {
 
     private static final long serialVersionUID = 1L;

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one group on their way to the disk, in one direct buffer.
+ * Assembles the records of one write group in a direct buffer.
  *
- * <p>A mutable hot path: the buffer is kept between groups and nothing is allocated per record. Not thread-safe.
+ * <p>This is a hot path: the buffer is reused between groups, and nothing is allocated per record. Not thread-safe.
  */
 final class GroupBuffer {
 
@@ -40,7 +40,7 @@ final class GroupBuffer {
         groupStart = group;
     }
 
-    /** Begins a record and returns where its body is to be put. */
+    /** Begins a record and returns the buffer, positioned for its body. */
     ByteBuffer beginRecord(long bodyBytes) {
         reserve(RecordFrame.framedBytes(bodyBytes));
         recordStart = buffer.position();
@@ -58,7 +58,7 @@ final class GroupBuffer {
     /** Ends the record and returns the offset in the file at which it begins. */
     long endRecord(RecordKind kind) {
         if (segment == null) {
-            throw new IllegalStateException("A record was written before the group began.");
+            throw new IllegalStateException("A record was written before its write group began.");
         }
         long at = position + recordStart;
         frame.seal(buffer, recordStart, kind, segment, at, groupStart);
@@ -74,7 +74,7 @@ final class GroupBuffer {
         return buffer.duplicate().flip();
     }
 
-    /** The bytes to write and less than 8 KiB of zeros behind them, which are no part of the group. */
+    /** The bytes to write, followed by less than 8 KiB of zeros that are not part of the write group. */
     ByteBuffer contentAndZeros(int zeros) {
         reserve(zeros);
         int bytes = buffer.position();

@@ -11,12 +11,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose data folder it is, as a small text file in it.
+ * The content of {@code node.id}, a small text file that binds a data directory to its node.
  *
- * <p>It is written last when a folder is first used: where it exists, the journal was complete.
+ * <p>It is written last on first use, so its presence proves that the journal was completely created.
  *
  * @param node the node's name
- * @param journal drawn once; every segment carries it
+ * @param journal a random id, chosen once and stored in every segment header
  */
 record Identity(String node, UUID journal) {
 
@@ -25,7 +25,7 @@ record Identity(String node, UUID journal) {
     private static final String TITLE = "murmuration data folder, format 1";
     private static final int BYTES_MAX = 4096;
 
-    /** Reads the identity of a folder; null if the folder has none. */
+    /** Reads the identity of a directory; null if the directory has none. */
     static @Nullable Identity read(Disk disk, Path folder) throws IOException {
         Path path = folder.resolve(FILE);
         if (!disk.exists(path)) {
@@ -37,10 +37,7 @@ record Identity(String node, UUID journal) {
         }
         Identity identity = parse(StandardCharsets.UTF_8.decode(buffer.flip()).toString());
         if (identity == null) {
-            throw new DamagedJournalException(
-                    path,
-                    0,
-                    "the file does not say whose folder this is in a form that was written" + " by this program.");
+            throw new DamagedJournalException(path, 0, "the file is not a valid node identity file.");
         }
         return identity;
     }
@@ -62,7 +59,7 @@ record Identity(String node, UUID journal) {
         }
     }
 
-    /** Makes the identity durable in a folder that has none. */
+    /** Makes the identity durable in a directory that has none. */
     void write(Disk disk, Path folder) throws IOException {
         Path unfinished = folder.resolve(UNFINISHED_FILE);
         if (disk.exists(unfinished)) {

@@ -17,19 +17,19 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a data folder for an inspection: {@link Recovery} decides what is damaged, {@link Salvage} finds each place of
- * it and what can be read all the same. Changes nothing.
+ * Reads a data directory for an inspection, without changing it. {@link Recovery} decides whether the journal is
+ * corrupt, and {@link Salvage} finds each corrupt location and the records that are still readable.
  */
 final class InspectionReader {
 
-    private static final String SNAPSHOT_WAY_OUT =
-            "A node passes over it and takes the one before; if it has none that is intact, the state has to come from"
-                    + " another node, which it does by itself while a majority runs.";
+    private static final String SNAPSHOT_REMEDY =
+            "A node skips it and uses the previous snapshot. If none is intact, the node fetches the state from"
+                    + " another member automatically while a majority is running.";
 
     private static final String NOT_A_SNAPSHOTS_NAME =
-            "the name is not one that the snapshot store gives, so it was renamed or copied.";
-    private static final String SNAPSHOT_NAME_WAY_OUT =
-            "A node ignores it. Give it the name back that it had, or move it elsewhere.";
+            "the name is not a valid snapshot name, so the file was renamed or copied.";
+    private static final String SNAPSHOT_NAME_REMEDY =
+            "A node ignores it. Restore its original name, or move it elsewhere.";
 
     private final Disk disk;
     private final Path folder;
@@ -45,28 +45,28 @@ final class InspectionReader {
         this.journal = folder.resolve(Storage.JOURNAL_FOLDER);
     }
 
-    /** Refuses what a node never wrote, with a sentence that says where to look instead. */
+    /** Throws if the path is not a data directory, with a message that says which path to use. */
     static void requireDataFolder(Disk disk, Path folder) throws IOException {
-        String wanted = " Name the folder that murmuration.data-dir names: it holds " + Identity.FILE + ", "
+        String wanted = " Specify the node's murmuration.data-dir, which contains " + Identity.FILE + ", "
                 + Storage.JOURNAL_FOLDER + " and " + Storage.SNAPSHOT_FOLDER + ".";
         if (!disk.exists(folder)) {
-            throw new StorageException("There is no folder " + folder + "." + wanted);
+            throw new StorageException("There is no directory " + folder + "." + wanted);
         }
         if (!disk.isFolder(folder)) {
-            throw new StorageException(folder + " is a file and not a folder." + wanted);
+            throw new StorageException(folder + " is a file, not a directory." + wanted);
         }
         if (disk.isFolder(folder.resolve(Storage.JOURNAL_FOLDER)) || disk.exists(folder.resolve(Identity.FILE))) {
             return;
         }
         List<String> names = disk.list(folder);
         if (names.isEmpty()) {
-            throw new StorageException("The folder " + folder + " is empty." + wanted);
+            throw new StorageException("The directory " + folder + " is empty." + wanted);
         }
         if (names.stream().anyMatch(name -> SegmentId.numberOf(name) > 0)) {
-            throw new StorageException("The folder " + folder
-                    + " is the inner part of a data folder; name the folder around it, " + folder.getParent() + ".");
+            throw new StorageException("The directory " + folder + " is inside a data directory; specify its parent, "
+                    + folder.getParent() + ".");
         }
-        throw new StorageException("The folder " + folder + " holds no journal of a node." + wanted);
+        throw new StorageException("The directory " + folder + " holds no journal." + wanted);
     }
 
     JournalInspection.Contents read() throws IOException {
@@ -119,9 +119,9 @@ final class InspectionReader {
 
     private void refuseUnused(JournalFiles files, @Nullable Identity identity) throws IOException {
         if (identity == null && damages.isEmpty() && files.foreign().isEmpty() && files.isUnused(disk, journal)) {
-            throw new StorageException("The data folder " + folder
-                    + " holds nothing yet: the first start of a node on it was not completed. Start the node, or name"
-                    + " the folder of one that has run.");
+            throw new StorageException("The data directory " + folder
+                    + " holds no data yet, because the node's first start did not complete. Start the node, or"
+                    + " specify the directory of a node that has run.");
         }
         if (!damages.isEmpty()) {
             return;
@@ -133,7 +133,7 @@ final class InspectionReader {
         }
     }
 
-    /** Without the file that says it, what the first segment says whose header is good. */
+    /** Takes the journal id from the first valid segment header, for when {@code node.id} is unusable. */
     private UUID idOf(SortedSet<Long> numbers) throws IOException {
         for (long number : numbers) {
             ByteBuffer start = ByteBuffer.allocate(SegmentHeader.BYTES);
@@ -154,7 +154,7 @@ final class InspectionReader {
         boolean known = damages.stream()
                 .anyMatch(each -> each.file().equals(damage.file()) && each.offset() == damage.offset());
         if (!known) {
-            damages.add(new Damage(damage.file(), damage.offset(), damage.finding(), DamagedJournalException.WAY_OUT));
+            damages.add(new Damage(damage.file(), damage.offset(), damage.finding(), DamagedJournalException.REMEDY));
         }
     }
 
@@ -195,7 +195,7 @@ final class InspectionReader {
                     found.add(snapshot(snapshots.resolve(name), parsed));
                 } else if (name.endsWith(SnapshotFolder.SUFFIX)) {
                     damages.add(new Damage(
-                            snapshots.resolve(name).toString(), 0, NOT_A_SNAPSHOTS_NAME, SNAPSHOT_NAME_WAY_OUT));
+                            snapshots.resolve(name).toString(), 0, NOT_A_SNAPSHOTS_NAME, SNAPSHOT_NAME_REMEDY));
                 }
             }
         }
@@ -212,7 +212,7 @@ final class InspectionReader {
                 SnapshotFile.readBlocks(file, path, head, settings.checksums(), state::buffer, state::take);
                 return entry(path, name, head.withoutState().timestamp(), size, true, state.beginning());
             } catch (SnapshotFile.DamagedSnapshotException e) {
-                damages.add(new Damage(path.toString(), e.offset(), e.finding(), SNAPSHOT_WAY_OUT));
+                damages.add(new Damage(path.toString(), e.offset(), e.finding(), SNAPSHOT_REMEDY));
                 return entry(path, name, 0, size, false, ByteBuffer.allocate(0));
             }
         }
@@ -230,7 +230,7 @@ final class InspectionReader {
                 beginning.asReadOnlyBuffer());
     }
 
-    /** Lets all blocks of a state pass through one buffer and keeps the beginning of the first. */
+    /** Reads all blocks of a state through one buffer, and keeps the beginning of the first block. */
     private static final class StateReader {
 
         private static final int BEGINNING_BYTES_MAX = 256 << 10;

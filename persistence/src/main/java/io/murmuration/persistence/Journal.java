@@ -17,9 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The storage engine under the journal plugin: one write-ahead log for all persistence ids of a node.
  *
- * <p>An append or a deletion is answered only when it is durable. The first I/O error ends the journal: everything that
- * waits and everything later fails, and {@link #failed()} completes. All methods may be called by any thread and none
- * blocks, except {@link #open} and {@link #close}.
+ * <p>An append or a deletion is acknowledged only when it is durable. The first I/O error is final: all pending and
+ * later requests fail, and {@link #failed()} completes. Thread-safe; only {@link #open} and {@link #close} block.
  */
 final class Journal implements AutoCloseable {
 
@@ -34,10 +33,10 @@ final class Journal implements AutoCloseable {
     private final Thread thread;
     private final AtomicInteger replays = new AtomicInteger();
     private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
-    /** From then on the folder may be another one's, who removes files although a replay of this one reads them. */
+    /** Once closed, another instance may own the directory and remove files that a replay here is still reading. */
     private volatile boolean closed;
 
-    /** Takes one event out of the journal. The buffer is valid during the call only. */
+    /** Receives replayed events. The buffer is valid only during the call. */
     @FunctionalInterface
     interface EventSink {
 
@@ -55,13 +54,13 @@ final class Journal implements AutoCloseable {
     }
 
     /**
-     * Recovers the journal in a folder and makes what it found durable.
+     * Recovers the journal in a directory and makes the recovered records durable.
      *
-     * @throws DamagedJournalException if anything but a torn tail is wrong with it
+     * @throws DamagedJournalException if there is any corruption other than a torn tail
      */
     static Journal open(Disk disk, Path folder, UUID id, JournalSettings settings) throws IOException {
         SegmentWriter.Place place = new SegmentWriter.Place(disk, folder, id, settings);
-        // A rename of the process before may be in memory only; nothing is deleted on the strength of it.
+        // A rename by the previous process may not be durable yet. Fsync before deleting anything because of it.
         disk.forceFolder(folder);
         JournalFiles files = JournalFiles.list(disk, folder);
         Recovery.Recovered recovered = Recovery.run(place, files.numbers());
@@ -85,7 +84,7 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** Writes the segment that this process appends to. Spare files hold no data, and give way if space is short. */
+    /** Writes the segment that this process appends to. Spare files hold no data, and are deleted if space is short. */
     private static SegmentWriter writeFirstSegment(
             SegmentWriter.Place place, JournalIndex index, @Nullable Segment last, List<Path> spares)
             throws IOException {
@@ -105,14 +104,14 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** Stores atomic writes; all of the list or none has been confirmed when the answer comes. */
+    /** Stores atomic writes. The result acknowledges either all of them or none. */
     CompletionStage<Void> append(List<AtomicAppend> writes) {
         JournalRequest.Append request = JournalRequest.Append.of(writes);
         queue.offer(request);
         return request.answer();
     }
 
-    /** Whether a write would be the next to go to the disk. */
+    /** Whether the queue is empty, so that a new request would be the next to be written. */
     boolean writesNext() {
         return queue.isEmpty();
     }
@@ -125,14 +124,14 @@ final class Journal implements AutoCloseable {
         return request.answer();
     }
 
-    /** The highest sequence number that was ever stored, behind all writes in flight; 0 if there is none. */
+    /** Returns the highest sequence number ever stored, after all writes in flight; 0 if there is none. */
     CompletionStage<Long> highestSequenceNr(String persistenceId) {
         JournalRequest.Highest request = new JournalRequest.Highest(persistenceId, new CompletableFuture<>());
         queue.offer(request);
         return request.answer();
     }
 
-    /** Hands the live events of a range to the sink, on a thread of the executor, at most {@code max} of them. */
+    /** Passes at most {@code max} live events of a range to the sink, on a thread of the executor. */
     CompletionStage<Void> replay(
             String persistenceId, long from, long to, long max, EventSink sink, Executor executor) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
@@ -153,7 +152,7 @@ final class Journal implements AutoCloseable {
         return answer;
     }
 
-    /** The bytes that were written because someone asked for it, since the journal was opened. */
+    /** The bytes written for requests since the journal was opened, excluding copies. */
     long appendedBytes() {
         return writer.appendedBytes();
     }
@@ -163,21 +162,21 @@ final class Journal implements AutoCloseable {
         return writer.copiedBytes();
     }
 
-    /** Completes with the reason when the journal has failed for good. */
+    /** Completes with the reason when the journal has failed permanently. */
     CompletionStage<Throwable> failed() {
         return failed;
     }
 
-    /** The reason if the journal has failed for good, else null. */
+    /** The reason if the journal has failed permanently, otherwise null. */
     @Nullable
     Throwable failure() {
         return failed.getNow(null);
     }
 
     /**
-     * Finishes the writes that wait, then closes the file.
+     * Finishes the pending writes, then closes the file.
      *
-     * @throws IOException if the disk does not answer within 8 s; the file then stays open until the process ends
+     * @throws IOException if the disk does not respond within 8 s; the file then stays open until the process exits
      */
     @Override
     public void close() throws IOException {
@@ -189,7 +188,7 @@ final class Journal implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         if (thread.isAlive()) {
-            throw new IOException("the disk did not take the last writes within " + CLOSE_MILLIS_MAX + " ms");
+            throw new IOException("the disk did not finish the pending writes within " + CLOSE_MILLIS_MAX + " ms");
         }
         writer.close();
     }
@@ -211,12 +210,12 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** Ends the journal for good. The first reason stays. */
+    /** Fails the journal permanently. {@link #failed()} keeps the first reason. */
     private StorageException fail(String doing, Throwable cause) {
         StorageException reason = new StorageException(
                 "The journal in " + place.folder() + " failed while " + doing + " (" + cause
-                        + ") and takes nothing more in this process; repair the disk or make room,"
-                        + " then start the node again.",
+                        + ") and accepts no more requests in this process; repair the disk or free some space, then"
+                        + " start the node again.",
                 cause);
         if (failed.complete(reason)) {
             LOG.error("[journal] {}", reason.getMessage(), cause);

@@ -9,16 +9,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The names in the journal's folder.
+ * The files in the journal directory, by kind.
  *
  * @param numbers the numbers of the segments
- * @param unfinished files that never got their final name, so nothing in them was ever relied upon
- * @param spares files that held segments once and are kept to be written again
+ * @param unfinished files that never got their final name, so nothing depends on their content
+ * @param spares former segments that are kept for reuse
  * @param foreign files that are neither the journal's nor {@linkplain VolumeEntries the volume's}
  */
 record JournalFiles(SortedSet<Long> numbers, List<Path> unfinished, List<Path> spares, List<Path> foreign) {
 
-    /** Lists the folder; refuses it if it holds a file that is not the journal's. */
+    /** Lists the directory, and throws if it contains a foreign file. */
     static JournalFiles list(Disk disk, Path folder) throws IOException {
         JournalFiles files = listAll(disk, folder);
         if (!files.foreign.isEmpty()) {
@@ -27,13 +27,13 @@ record JournalFiles(SortedSet<Long> numbers, List<Path> unfinished, List<Path> s
         return files;
     }
 
-    /** The refusal of a file that is not the journal's. */
+    /** Creates the exception for a foreign file. */
     static DamagedJournalException notOurs(Path file) {
         return new DamagedJournalException(
-                file, 0, "this file is not the journal's; move it elsewhere and start again.");
+                file, 0, "this file does not belong to the journal; move it elsewhere and start the node again.");
     }
 
-    /** Lists the folder, whatever it holds. */
+    /** Lists the directory, including foreign files. */
     static JournalFiles listAll(Disk disk, Path folder) throws IOException {
         SortedSet<Long> numbers = new TreeSet<>();
         List<Path> unfinished = new ArrayList<>();
@@ -57,8 +57,8 @@ record JournalFiles(SortedSet<Long> numbers, List<Path> unfinished, List<Path> s
     }
 
     /**
-     * Says whether the journal was surely never used: there is no segment, nor a file that was one, or only a first one
-     * with nothing behind its checkpoint, which a crash during the very first start leaves.
+     * Returns whether the journal was certainly never used. That is so if there is no spare, and either no segment or
+     * only a first one with nothing after its checkpoint, which a crash during the first start leaves.
      */
     boolean isUnused(Disk disk, Path folder) throws IOException {
         if (numbers.isEmpty() || !spares.isEmpty()) {

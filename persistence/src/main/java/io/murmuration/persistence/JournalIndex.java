@@ -13,10 +13,10 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the journal knows of its files: the persistence ids with the places of their records, and the segments.
+ * The journal's in-memory index: its segments, and its persistence ids with the locations of their records.
  *
- * <p>Streams may be looked up by any thread; everything else belongs to the thread that recovers and then to the
- * writer.
+ * <p>Any thread may look up a stream by persistence id. Everything else is confined to the recovering thread, and
+ * afterwards to the writer thread.
  */
 final class JournalIndex {
 
@@ -24,7 +24,7 @@ final class JournalIndex {
     private final Map<Integer, StreamIndex> byId = new TreeMap<>();
     private final TreeMap<Long, Segment> segments = new TreeMap<>();
     private final ArrayDeque<Path> spares = new ArrayDeque<>();
-    /** Whether a segment may have died since {@link #dead} was last empty; it is asked after each write. */
+    /** Whether a segment may have died since {@link #dead} was last empty. Avoids a scan after each write. */
     private boolean someMayBeDead;
 
     @Nullable
@@ -52,7 +52,7 @@ final class JournalIndex {
 
     void add(Segment segment) {
         segments.put(segment.id().number(), segment);
-        // What was the newest one until now may hold nothing that is live.
+        // The previous newest segment may have no live records.
         someMayBeDead = true;
     }
 
@@ -86,7 +86,7 @@ final class JournalIndex {
         return dead;
     }
 
-    /** The closed segment that gives most back when its few live records are copied, or null if none is worth it. */
+    /** The closed segment with the fewest live bytes among those worth copying forward, or null if there is none. */
     @Nullable
     Segment mostlyDead() {
         return segments.headMap(segments.lastKey()).values().stream()
@@ -101,12 +101,12 @@ final class JournalIndex {
         segment(StreamIndex.segmentOf(place)).gainLive(bytes);
     }
 
-    /** Adds the copies of a stream that were found; each counts instead of the record that it repeats. */
+    /** Adds the copies found during recovery. Each replaces its original. */
     void merge(StreamIndex stream, CopiedPlaces copies) {
         stream.merge(copies, this::lose, (number, bytes) -> segment(number).gainLive(bytes));
     }
 
-    /** Notes that a record lies elsewhere from now on, unless it was deleted meanwhile. */
+    /** Updates a record's location, unless the record was deleted meanwhile. */
     void move(StreamIndex stream, long last, long from, long to) {
         int bytes = stream.move(last, from, to);
         if (bytes >= 0) {
@@ -126,7 +126,7 @@ final class JournalIndex {
         someMayBeDead |= segment.isDead();
     }
 
-    /** Where the live records lie that a segment holds, in the order of the file. Looks at every live record. */
+    /** Returns the locations of a segment's live records, in file order. Scans all live records of the journal. */
     long[] livePlacesIn(Segment segment) {
         LongStream.Builder places = LongStream.builder();
         for (StreamIndex stream : byId.values()) {
@@ -135,12 +135,12 @@ final class JournalIndex {
         return places.build().sorted().toArray();
     }
 
-    /** Adds a file of no content that counts, under a name that is durable, to be written again. */
+    /** Adds a dead segment's file for reuse. Its rename must already be durable. */
     void addSpare(Path file) {
         spares.add(file);
     }
 
-    /** A file to be written again, or null if a new one is needed. */
+    /** Takes a file for reuse; null if there is none. */
     @Nullable
     Path takeSpare() {
         return spares.poll();
@@ -150,7 +150,7 @@ final class JournalIndex {
         return spares.size();
     }
 
-    /** The facts for a new segment's first record. */
+    /** Creates the checkpoint for a new segment. */
     Checkpoint checkpoint(long replaced) {
         List<Checkpoint.Earlier> earlier = segments.values().stream()
                 .filter(segment -> segment.id().number() != replaced)

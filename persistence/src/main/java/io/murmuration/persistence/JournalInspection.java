@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is in a data folder, read by the rules of the engine itself: a stopped node's folder, or a copy of one. Nothing
- * is written, nothing is created, and nothing is mended.
+ * A read-only view of the data directory of a stopped node, or of a copy. It applies the storage engine's own recovery
+ * rules, but never writes, creates or repairs anything.
  *
- * <p>While it is open it holds the folder's lock, if there is one, in a way that others who only read may share: a node
- * does not start on the folder meanwhile. Memory is as for a start: 20 bytes per record, up to 60 while it is opened.
- * Not thread-safe.
+ * <p>While open, it holds a shared lock on the directory's lock file, if there is one. Other processes can inspect the
+ * directory meanwhile, but a node cannot start on it. It needs as much memory as a start: 20 bytes per record, and up
+ * to 60 while opening. Not thread-safe.
  *
  * @since 0.1.0
  */
@@ -24,7 +24,7 @@ public final class JournalInspection implements AutoCloseable {
     private final Closeable lock;
     private final Contents contents;
 
-    /** Everything that was found, and where the events lie. */
+    /** The inspection's findings and the locations of the events. */
     record Contents(
             String node,
             SegmentWriter.Place place,
@@ -35,56 +35,56 @@ public final class JournalInspection implements AutoCloseable {
             List<Lost> lost,
             @Nullable TornTail tornTail) {}
 
-    /** What a file of the log is. */
+    /** The role of a file in the journal directory. */
     public enum Use {
-        /** Complete; a later one exists. */
+        /** A complete segment that a later one follows. */
         SEALED,
-        /** The one that is written to. */
+        /** The newest segment, which receives writes. */
         LIVE,
-        /** Its content stands in the newest segment too; the next start deletes it. */
+        /** A segment that the newest one has rewritten. The next start deletes it. */
         SUPERSEDED,
-        /** Holds nothing that counts and waits to be written again. */
+        /** A former segment without live data, kept for reuse. */
         SPARE,
-        /** Was never finished; the next start deletes it. */
+        /** A file that was never completed. The next start deletes it. */
         UNFINISHED,
-        /** Is not the journal's, or cannot be read as a segment. */
+        /** A file that does not belong to the journal, or cannot be read as a segment. */
         UNREADABLE
     }
 
     /**
-     * A file of the log.
+     * A file in the journal directory.
      *
      * @param file its path
-     * @param use what it is
-     * @param number the number of the segment, 0 if it is none
+     * @param use its role
+     * @param number the segment number, or 0 if it is not a segment
      * @param size the size of the file in bytes
-     * @param used up to where records are written, in bytes
-     * @param records how many records can be read in it, those that stand for no event included
-     * @param liveBytes the bytes of the records whose events are not deleted; 0 if the journal is damaged
+     * @param used the offset at which its records end
+     * @param records the number of readable records, including those without events
+     * @param liveBytes the size of the records whose events are not deleted; 0 if the journal is corrupt
      */
     public record SegmentFile(String file, Use use, long number, long size, long used, long records, long liveBytes) {}
 
     /**
-     * What the journal holds of a persistence id.
+     * A summary of the records of one persistence id.
      *
      * @param persistenceId the persistence id
-     * @param highest its highest sequence number ever
-     * @param deletedTo everything up to here is deleted
-     * @param records how many records of it can be read and are not deleted
-     * @param bytes what they take
+     * @param highest the highest sequence number ever stored
+     * @param deletedTo the sequence number up to which events are deleted
+     * @param records the number of readable records that are not deleted
+     * @param bytes the size of those records
      */
     public record Stream(String persistenceId, long highest, long deletedTo, long records, long bytes) {}
 
     /**
-     * A snapshot.
+     * A snapshot file.
      *
      * @param file its path
-     * @param persistenceId whose it is, by the file's name
-     * @param sequenceNr its sequence number, by the file's name
+     * @param persistenceId its persistence id, from the file name
+     * @param sequenceNr its sequence number, from the file name
      * @param timestampMillis when it was taken, in milliseconds since 1970; 0 if it cannot be read
      * @param bytes the size of the file
-     * @param intact whether each checksum in it holds
-     * @param beginning the first bytes of its state as it is stored, read-only; empty if it is damaged
+     * @param intact whether all its checksums are valid
+     * @param beginning the first bytes of the stored state, read-only; empty if the file is corrupt
      */
     public record SnapshotEntry(
             String file,
@@ -96,27 +96,28 @@ public final class JournalInspection implements AutoCloseable {
             ByteBuffer beginning) {}
 
     /**
-     * A place where the folder is not what a node wrote.
+     * A corrupt location in the data directory.
      *
-     * @param file the damaged file
-     * @param offset where the damage begins, in bytes from the beginning of the file
-     * @param finding a sentence on what is wrong there
-     * @param wayOut what to do, in full sentences
+     * @param file the corrupt file
+     * @param offset where the corruption begins, in bytes from the beginning of the file
+     * @param finding a description of the corruption
+     * @param wayOut the remedy, in full sentences
      */
     public record Damage(String file, long offset, String finding, String wayOut) {}
 
     /**
-     * Events of which intact records tell and that cannot be read any more. What was written last may be lost besides.
+     * Events that intact records refer to, but that can no longer be read. The most recent writes may be lost without
+     * being listed.
      *
-     * @param persistenceId whose they are
+     * @param persistenceId the owner of the events
      * @param from the first sequence number
      * @param to the last sequence number
      */
     public record Lost(String persistenceId, long from, long to) {}
 
     /**
-     * A write that was cut short and never confirmed, as a crash leaves it. It is no damage: the next start cuts it
-     * off.
+     * An incomplete write that a crash left and that was never acknowledged. It is harmless: the next start truncates
+     * it.
      *
      * @param file the segment
      * @param offset where it begins
@@ -124,13 +125,13 @@ public final class JournalInspection implements AutoCloseable {
     public record TornTail(String file, long offset) {}
 
     /**
-     * An event as it is stored, in the form that Pekko serialization gave it.
+     * A stored event, as Pekko serialization encoded it.
      *
      * @param sequenceNr its sequence number
-     * @param timestampMillis when it was written, in milliseconds since 1970; 0 if who wrote it did not say
+     * @param timestampMillis when it was written, in milliseconds since 1970; 0 if the writer set no timestamp
      * @param serializer the identifier of the serializer that wrote it
-     * @param manifest what that serializer needs to know to read it
-     * @param payload its bytes, in an array of their own
+     * @param manifest the serializer's manifest
+     * @param payload a copy of its bytes, backed by an array
      */
     public record Event(long sequenceNr, long timestampMillis, int serializer, String manifest, ByteBuffer payload) {}
 
@@ -141,11 +142,12 @@ public final class JournalInspection implements AutoCloseable {
     }
 
     /**
-     * Reads a data folder whole, with every checksum. Blocks for as long as that takes.
+     * Reads a whole data directory and verifies every checksum. Blocks until it is done.
      *
-     * @param folder the folder that holds {@code journal} and {@code snapshots}
-     * @return what is in it; damage is no exception, but told by {@link #damages}
-     * @throws StorageException if it is no data folder, is in use, or cannot be read; the message says what to do
+     * @param folder the directory that holds {@code journal} and {@code snapshots}
+     * @return the inspection, which the caller must close; corruption is reported by {@link #damages}, not thrown
+     * @throws StorageException if the path is not a data directory, is in use or cannot be read; the message gives the
+     *     remedy
      */
     public static JournalInspection of(Path folder) {
         Path absolute = folder.toAbsolutePath().normalize();
@@ -153,7 +155,7 @@ public final class JournalInspection implements AutoCloseable {
         try {
             InspectionReader.requireDataFolder(disk, absolute);
             Path lockFile = absolute.resolve(Storage.LOCK_FILE);
-            // Without the file no start has come so far that it would write: it is created before anything else.
+            // A node creates the lock file first, so without it no node has begun to write here.
             Closeable lock = disk.exists(lockFile) ? LocalDisk.lockForReading(lockFile) : () -> {};
             try {
                 return of(disk, absolute, lock);
@@ -163,24 +165,24 @@ public final class JournalInspection implements AutoCloseable {
             }
         } catch (FolderInUseException e) {
             throw new StorageException(
-                    "The data folder " + absolute + " is in use: " + e.getMessage()
-                            + ". Stop the other process, or copy the folder and look at the copy.",
+                    "The data directory " + absolute + " is in use: " + e.getMessage()
+                            + ". Stop the other process, or copy the directory and inspect the copy.",
                     e);
         } catch (IOException e) {
             throw new StorageException(
-                    "The data folder " + absolute + " cannot be read (" + e
-                            + "). Give this user the right to read it, or copy it to a disk that is well.",
+                    "The data directory " + absolute + " cannot be read (" + e
+                            + "). Give this user read permission, or copy it to a healthy disk.",
                     e);
         }
     }
 
-    /** Reads a folder on any disk, whose lock is held. */
+    /** Reads a directory on the given disk. The caller already holds its lock. */
     static JournalInspection of(Disk disk, Path folder, Closeable lock) throws IOException {
         return new JournalInspection(folder, lock, new InspectionReader(disk, folder).read());
     }
 
     /**
-     * Which folder it is.
+     * Returns the inspected directory.
      *
      * @return its absolute path
      */
@@ -189,27 +191,27 @@ public final class JournalInspection implements AutoCloseable {
     }
 
     /**
-     * Whose folder it is.
+     * Returns the node that owns the directory.
      *
-     * @return the node's name; empty if the file that says it is damaged or missing
+     * @return the node's name; empty if {@code node.id} is corrupt or missing
      */
     public String node() {
         return contents.node();
     }
 
     /**
-     * The files of the log.
+     * Returns the files in the journal directory.
      *
-     * @return the segments from the oldest to the newest, then the files that hold nothing
+     * @return the segments from oldest to newest, then the spare, unfinished and foreign files
      */
     public List<SegmentFile> segments() {
         return contents.segments();
     }
 
     /**
-     * What the journal holds.
+     * Returns a summary of each persistence id.
      *
-     * @return all persistence ids that it ever saw; of a damaged journal those of which something can be read
+     * @return all persistence ids that were ever written; for a corrupt journal, those that are still readable
      */
     public List<Stream> streams() {
         return contents.index().streams().stream()
@@ -223,35 +225,35 @@ public final class JournalInspection implements AutoCloseable {
     }
 
     /**
-     * The snapshots in the folder.
+     * Returns the snapshot files.
      *
-     * @return all of them, by the names of their files
+     * @return all snapshots, ordered by file name
      */
     public List<SnapshotEntry> snapshots() {
         return contents.snapshots();
     }
 
     /**
-     * Where the folder is damaged.
+     * Returns the corrupt locations.
      *
-     * @return each place; the first is the one by which a node would refuse to start, if only snapshots are damaged it
-     *     would start
+     * @return each location; the first is the one that would prevent a start, unless only snapshots are corrupt, which
+     *     does not prevent one
      */
     public List<Damage> damages() {
         return contents.damages();
     }
 
     /**
-     * What is lost by the damage.
+     * Returns the events lost to corruption.
      *
-     * @return by persistence id and in order
+     * @return the lost ranges, ordered by persistence id and sequence number
      */
     public List<Lost> lost() {
         return contents.lost();
     }
 
     /**
-     * What a crash has cut short.
+     * Returns the incomplete write that a crash left, if any.
      *
      * @return the torn tail, or null if the log ends cleanly
      */
@@ -260,13 +262,14 @@ public final class JournalInspection implements AutoCloseable {
     }
 
     /**
-     * Reads events one by one; only one is in memory at a time. Of a damaged journal it gives whatever can be read.
+     * Reads events one by one, keeping only one in memory. For a corrupt journal, it returns those that are still
+     * readable.
      *
-     * @param persistenceId whose events
+     * @param persistenceId the owner of the events
      * @param from the first sequence number
      * @param to the last sequence number
-     * @param sink is called in the order of the sequence numbers, by this thread
-     * @throws StorageException if the files have changed since they were opened, or cannot be read any more
+     * @param sink receives the events in sequence number order, on the calling thread
+     * @throws StorageException if the files have changed since they were opened, or can no longer be read
      */
     public void events(String persistenceId, long from, long to, Consumer<Event> sink) {
         Journal.EventSink decoded = (sequenceNr, event) -> {
@@ -284,17 +287,19 @@ public final class JournalInspection implements AutoCloseable {
                     .run(contents.index().stream(persistenceId));
         } catch (IOException e) {
             throw new StorageException(
-                    "The events of " + persistenceId + " cannot be read (" + e + "). Is the folder being changed?", e);
+                    "The events of " + persistenceId + " cannot be read (" + e + "). Check that no other process is"
+                            + " changing the directory.",
+                    e);
         }
     }
 
-    /** Lets go of the folder. */
+    /** Releases the directory's lock. */
     @Override
     public void close() {
         try {
             lock.close();
         } catch (IOException e) {
-            throw new StorageException("The lock of " + folder + " could not be let go (" + e + ").", e);
+            throw new StorageException("The lock on " + folder + " could not be released (" + e + ").", e);
         }
     }
 }

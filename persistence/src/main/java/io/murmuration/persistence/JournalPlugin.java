@@ -31,9 +31,9 @@ import scala.runtime.BoxedUnit;
 /**
  * The embedded journal as a Pekko Persistence plugin: {@code murmuration.journal}.
  *
- * <p>A thin adapter: events are serialized on the calling thread and handed to the storage engine, which answers when
- * they are durable. It rejects only what was surely not stored; on any doubt the write fails and the persistent actor
- * stops.
+ * <p>It serializes events on the plugin's dispatcher and passes them to the storage engine, which acknowledges them
+ * when they are durable. It rejects a write only if it was certainly not stored. If the outcome is unknown, the write
+ * fails and the persistent actor stops.
  *
  * @since 0.1.0
  */
@@ -42,11 +42,11 @@ public final class JournalPlugin extends AsyncWriteJournal {
     private final MurmurationStorage storage;
     private final ReprCodec codec;
     private final Executor replayDispatcher;
-    /** Who wrote last, of each persistence id that was written to: no more of them than the journal's index holds. */
+    /** The last writer of each persistence id. It has no more entries than the journal's index. */
     private final Map<String, Long> writers = new HashMap<>();
 
     /**
-     * Called by Pekko.
+     * Creates the plugin. Called by Pekko.
      *
      * @param config the configuration of the plugin
      */
@@ -57,8 +57,8 @@ public final class JournalPlugin extends AsyncWriteJournal {
     }
 
     /**
-     * Writes are answered by the thread that made them durable, in the order in which they came. Pekko's own way to
-     * answer takes a timer, a chain of futures and two tasks for each.
+     * Intercepts writes, so that the thread that makes them durable replies directly, in arrival order. Pekko's own
+     * reply path costs a timer, a chain of futures and two tasks per write.
      */
     @Override
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
@@ -69,16 +69,16 @@ public final class JournalPlugin extends AsyncWriteJournal {
         }
     }
 
-    /** Never called: {@link #aroundReceive} takes what would lead here. */
+    /** Never called, because {@link #aroundReceive} handles all writes. */
     @Override
     public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> messages) {
-        throw new UnsupportedOperationException("Writes are answered where they arrive.");
+        throw new UnsupportedOperationException("Writes are handled in aroundReceive.");
     }
 
     /**
-     * A persistent actor may go on at once if this write is the next to go to the disk, so that another one reaches it
-     * right behind; what else comes meanwhile goes together. Not if this one may yet be refused: the next one would
-     * stand behind a hole, or behind what another actor has written.
+     * Submits a write. If it is next in line for the disk, the persistent actor may send its next write at once, which
+     * pipelines the two; later events are batched meanwhile. That is not allowed if this write may still be refused,
+     * because the next one would then follow a gap, or another actor's events.
      */
     private void write(JournalProtocol.WriteMessages request) {
         List<AtomicAppend> appends = new ArrayList<>();
@@ -95,22 +95,22 @@ public final class JournalPlugin extends AsyncWriteJournal {
         boolean taken = !stored.toCompletableFuture().isCompletedExceptionally();
         boolean early = taken && continues(request, appends) && next && appends.size() == rejections.size();
         if (early) {
-            goOn(request, null);
+            releaseNextWrite(request, null);
         }
         stored.whenComplete((done, failure) -> {
             if (!early) {
-                goOn(request, failure);
+                releaseNextWrite(request, failure);
             }
             answer(request, rejections, failure);
         });
     }
 
     /**
-     * Whether the write before was of this life of this actor too. Then its numbers are in order. Those of another one
-     * are only when the journal has said so: two actors with one persistence id may be running.
+     * Whether the same actor instance also made the previous write, so that its sequence numbers are in order. Another
+     * instance's are unknown until the journal accepts them: two actors with one persistence id may be running.
      */
     private boolean continues(JournalProtocol.WriteMessages request, List<AtomicAppend> appends) {
-        // Pekko counts the lives of classic and of typed actors apart, so the reference's own number is needed too.
+        // Pekko numbers classic and typed actor instances separately, so the reference's hash code is needed too.
         long writer = (long) request.actorInstanceId() << Integer.SIZE
                 | Integer.toUnsignedLong(request.persistentActor().hashCode());
         boolean continues = true;
@@ -122,16 +122,16 @@ public final class JournalPlugin extends AsyncWriteJournal {
     }
 
     /**
-     * What a persistent actor takes as leave to hand over its next write, or as a ban on it, and as nothing else: what
-     * is durable it is told event by event. After a failure it goes on too if nothing was to be stored, for then
-     * nothing follows that would stop it.
+     * Allows or forbids the persistent actor's next write. This message does not acknowledge anything; that happens per
+     * event. After a failure, the actor also continues if the request had nothing to store, because no later message
+     * would stop it.
      */
-    private static void goOn(JournalProtocol.WriteMessages request, @Nullable Throwable failure) {
-        Object leave = failure == null
+    private static void releaseNextWrite(JournalProtocol.WriteMessages request, @Nullable Throwable failure) {
+        Object signal = failure == null
                 ? JournalProtocol.WriteMessagesSuccessful$.MODULE$
                 : new JournalProtocol.WriteMessagesFailed(
                         failure, request.messages().count(AtomicWrite.class::isInstance));
-        request.persistentActor().tell(leave, ActorRef.noSender());
+        request.persistentActor().tell(signal, ActorRef.noSender());
     }
 
     private static void answer(
@@ -183,7 +183,7 @@ public final class JournalPlugin extends AsyncWriteJournal {
         return withJournal(journal -> journal.highestSequenceNr(persistenceId));
     }
 
-    /** Adds the encoded writes to the list, and says of each why it is rejected, if it is. */
+    /** Adds the encoded writes to the list, and returns the rejection, if any, of each. */
     private List<Optional<Exception>> encode(JournalProtocol.WriteMessages request, List<AtomicAppend> appends) {
         try {
             List<Optional<Exception>> rejections = new ArrayList<>();
@@ -198,7 +198,7 @@ public final class JournalPlugin extends AsyncWriteJournal {
         }
     }
 
-    /** Adds the encoded write to the list, or says why it is rejected. */
+    /** Adds the encoded write to the list, or returns why it is rejected. */
     private Optional<Exception> encode(AtomicWrite message, List<AtomicAppend> appends) {
         try {
             List<EventBytes> events = new ArrayList<>(message.size());
@@ -214,7 +214,7 @@ public final class JournalPlugin extends AsyncWriteJournal {
             AtomicAppend append = new AtomicAppend(message.persistenceId(), message.lowestSequenceNr(), events);
             if (append.bodyBytes() > AtomicAppend.BYTES_MAX) {
                 return Optional.of(new StorageException("An atomic write of " + message.persistenceId() + " takes "
-                        + append.bodyBytes() + " bytes, more than " + AtomicAppend.BYTES_MAX
+                        + append.bodyBytes() + " bytes, which exceeds the limit of " + AtomicAppend.BYTES_MAX
                         + "; it was not stored. Persist less at a time."));
             }
             appends.add(append);
@@ -225,7 +225,8 @@ public final class JournalPlugin extends AsyncWriteJournal {
     }
 
     /**
-     * What a serializer throws, which may be an IOException undeclared, ends this recovery; the disk is not to blame.
+     * Wraps a serializer's exception, which may be an undeclared IOException, so that it fails only this recovery and
+     * is not mistaken for a disk failure.
      */
     private PersistentRepr decode(String persistenceId, long sequenceNr, ByteBuffer event) {
         try {

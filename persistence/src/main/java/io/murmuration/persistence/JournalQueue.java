@@ -7,9 +7,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests between the callers, who never wait, and the writer thread.
+ * Queues requests for the writer thread without blocking the callers.
  *
- * <p>Bounded in bytes; one request larger than the bound is taken when nothing else waits, and one without any always.
+ * <p>The queue is bounded in bytes. It accepts a request larger than the bound if no other bytes are queued, and always
+ * accepts a request of zero bytes.
  */
 final class JournalQueue {
 
@@ -41,17 +42,17 @@ final class JournalQueue {
             }
             if (closed) {
                 return new StorageException(
-                        "The journal is closed because the actor system ends; start the node again.");
+                        "The journal is closed because the ActorSystem is terminating; start the node again.");
             }
             if (request.bytes() > JournalRequest.BYTES_MAX) {
                 return new StorageException(
-                        "A write of " + request.bytes() + " bytes exceeds what the journal takes at once ("
+                        "A write of " + request.bytes() + " bytes exceeds the journal's limit for one request ("
                                 + JournalRequest.BYTES_MAX + "); persist less at a time.");
             }
             if (bytes + request.bytes() > bytesMax && bytes > 0 && request.bytes() > 0) {
                 return new StorageException("The journal has " + bytes + " bytes waiting for the disk and "
                         + request.bytes() + " more would exceed murmuration.journal.queue-bytes (" + bytesMax
-                        + "); send less at a time or raise it.");
+                        + "); reduce the load or raise the limit.");
             }
             bytes += request.bytes();
             waiting.add(request);
@@ -62,7 +63,7 @@ final class JournalQueue {
         }
     }
 
-    /** Whether nothing waits for the writer thread, which may be busy with what it has taken. */
+    /** Whether no request is queued. The writer thread may still be busy with earlier ones. */
     boolean isEmpty() {
         lock.lock();
         try {
@@ -101,7 +102,7 @@ final class JournalQueue {
         }
     }
 
-    /** Lets the writer finish what waits and refuses everything later. */
+    /** Refuses new requests, and lets the writer finish the queued ones. */
     void close() {
         lock.lock();
         try {
@@ -112,7 +113,7 @@ final class JournalQueue {
         }
     }
 
-    /** Fails what waits and everything later. */
+    /** Fails all queued and later requests. */
     void fail(StorageException reason) {
         List<JournalRequest> doomed;
         lock.lock();

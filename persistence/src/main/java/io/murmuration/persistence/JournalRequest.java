@@ -3,16 +3,16 @@ package io.murmuration.persistence;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What waits for the writer thread; it is answered in the order in which it came. */
+/** A request to the writer thread. Requests are answered in arrival order. */
 sealed interface JournalRequest {
 
     /** The largest request: 512 MiB. With it the offsets of a segment of 1 GiB stay below 2^31. */
     long BYTES_MAX = 512L << 20;
 
-    /** The bytes that it takes in the queue and, at most, on the disk. */
+    /** Its size in the queue, which is also an upper bound on its size on disk. */
     long bytes();
 
-    /** Answers it with a failure. */
+    /** Completes the request with a failure. */
     void fail(Throwable failure);
 
     /** Stores events. */
@@ -54,7 +54,7 @@ sealed interface JournalRequest {
         }
     }
 
-    /** Asks for the highest sequence number behind all writes that were handed over before. */
+    /** Reads the highest sequence number, after all writes submitted earlier. */
     record Highest(String persistenceId, CompletableFuture<Long> answer) implements JournalRequest {
 
         @Override

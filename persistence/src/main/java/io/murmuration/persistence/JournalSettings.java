@@ -7,14 +7,14 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /**
- * Sizes and sources that the journal runs with.
+ * The journal's size limits, and its sources of checksums and randomness.
  *
- * @param segmentBytes a segment is closed rather than grown beyond this; one group may exceed it
+ * @param segmentBytes the size at which a new segment begins; one write group may exceed it
  * @param queueBytes how many bytes may wait for the disk before writes are refused
- * @param groupBytes how many bytes go out with one force at most; one write may exceed it
+ * @param groupBytes the most bytes per fsync; a single request may exceed it
  * @param preallocatedBytes how far zeros are written ahead of the end of the log
- * @param checksums makes the checksum of records and headers
- * @param salts makes the random part of a segment's identity
+ * @param checksums creates checksums for records and headers
+ * @param salts supplies the random part of a segment's identity
  */
 record JournalSettings(
         long segmentBytes,
@@ -26,7 +26,7 @@ record JournalSettings(
 
     static final long SEGMENT_BYTES_DEFAULT = 64L << 20;
     static final long SEGMENT_BYTES_MAX = 1L << 30;
-    /** Stands for half of the heap: what waits grows with the number of persistent actors, and must fit in there. */
+    /** Means half of the heap. The queue grows with the number of persistent actors, and must fit in memory. */
     static final long QUEUE_BYTES_DEFAULT = 0;
 
     private static final int GROUP_BYTES = 4 << 20;
@@ -35,7 +35,7 @@ record JournalSettings(
     JournalSettings {
         if (segmentBytes < 1 || segmentBytes > SEGMENT_BYTES_MAX) {
             throw new StorageException("murmuration.journal.segment-bytes is " + segmentBytes
-                    + " but must lie between 1 and " + SEGMENT_BYTES_MAX + " (1 GiB).");
+                    + " but must be between 1 and " + SEGMENT_BYTES_MAX + " (1 GiB).");
         }
         if (queueBytes < 1) {
             throw new StorageException("murmuration.journal.queue-bytes is " + queueBytes

@@ -13,13 +13,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes groups: everything that waits goes out with one write and one force, then all of it is answered in order.
+ * Performs group commit: it stores a batch of requests with one write and one fsync, then answers them in order.
  *
- * <p>A mutable hot path, used by the writer thread only. What it throws ends the journal.
+ * <p>This is a hot path, used by the writer thread only. Any exception fails the journal permanently.
  */
 final class JournalWriter {
 
-    /** So many dead segments are kept to be written again, which spares the disk new zeros; others are deleted. */
+    /** How many dead segments are kept for reuse, which avoids preallocating new files. Others are deleted. */
     static final int SPARES_MAX = 2;
 
     private final SegmentWriter.Place place;
@@ -97,16 +97,16 @@ final class JournalWriter {
             index.remove(segment);
         }
         place.disk().forceFolder(place.folder());
-        // Not before: after a power failure the old name would stand for what was written over it.
+        // Reuse only after the fsync. Otherwise a power failure could restore the old name with the new content.
         renamed.forEach(index::addSpare);
     }
 
-    /** The bytes that were written because someone asked for it. */
+    /** The bytes written for requests, excluding copies. */
     long appendedBytes() {
         return appendedBytes.get();
     }
 
-    /** The bytes that were written to give the place of mostly dead segments back. */
+    /** The bytes copied forward to reclaim mostly dead segments. */
     long copiedBytes() {
         return copiedBytes.get();
     }
@@ -117,9 +117,7 @@ final class JournalWriter {
         }
     }
 
-    /**
-     * Goes on in a new segment. The old one is sealed only after that, or a crash in between would look like a loss.
-     */
+    /** Rolls to a new segment. The old one is sealed afterwards, or a crash in between would look like data loss. */
     private void roll() throws IOException {
         SegmentWriter next =
                 SegmentWriter.following(place, index, segment.segment().id().number() + 1);
@@ -165,7 +163,7 @@ final class JournalWriter {
         if (stream == null) {
             return;
         }
-        // What was not written yet cannot be deleted, or later events would vanish.
+        // Cap the deletion at the highest sequence number, or it would also delete future events.
         long to = Math.min(delete.toSequenceNr(), highestOf(stream));
         if (to > stream.deletedTo()) {
             buffer.beginRecord(JournalRequest.Delete.BODY_BYTES)
@@ -176,7 +174,7 @@ final class JournalWriter {
         }
     }
 
-    /** Sequence numbers only rise; a write that goes back comes from a second writer of the same persistence id. */
+    /** Detects a write whose sequence number does not increase, which means a second writer of the persistence id. */
     private @Nullable StorageException outOfOrder(List<AtomicAppend> writes) {
         Map<String, Long> ends = writes.size() == 1 ? Map.of() : new HashMap<>();
         for (AtomicAppend write : writes) {
@@ -186,9 +184,9 @@ final class JournalWriter {
                 end = stream == null ? 0 : highestOf(stream);
             }
             if (write.first() <= end) {
-                return new StorageException("An event of " + write.persistenceId() + " came with sequence number "
+                return new StorageException("An event of " + write.persistenceId() + " has sequence number "
                         + write.first() + " although " + end
-                        + " is already stored; two actors with this persistence id are running, stop one of them.");
+                        + " is already stored; two actors with this persistence id are running. Stop one of them.");
             }
             if (writes.size() > 1) {
                 ends.put(write.persistenceId(), write.last());
@@ -220,7 +218,7 @@ final class JournalWriter {
         return created;
     }
 
-    /** Makes visible what has just become durable. */
+    /** Adds the records and deletions that have just become durable to the index. */
     private void publish() {
         introduced.values().forEach(index::add);
         for (Stored record : stored) {

@@ -18,12 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The disk of this machine, through {@link FileChannel}. */
+/** Implements {@link Disk} on the local file system with {@link FileChannel}. */
 final class LocalDisk implements Disk {
 
     /**
      * The lock files that this process holds. On POSIX, closing any channel of a file drops all locks that the process
-     * has on it, so a second opener in the same process must be turned away before it opens the file.
+     * has on it, so a second opener in the same process must be refused before it opens the file.
      */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
@@ -78,7 +78,7 @@ final class LocalDisk implements Disk {
     @Override
     public void forceFolder(Path folder) throws IOException {
         if (isWindows(folder)) {
-            // Java cannot open a directory there; NTFS journals changes of names itself. Elsewhere a failure counts.
+            // Java cannot open a directory on Windows, and NTFS journals name changes itself.
             return;
         }
         try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
@@ -105,9 +105,9 @@ final class LocalDisk implements Disk {
     }
 
     /**
-     * Takes a lock that readers share, on a file that exists; nothing is changed by it.
+     * Takes a shared lock on an existing file, without changing it.
      *
-     * @throws FolderInUseException if another process holds the lock for itself, or another part of this one holds any
+     * @throws FolderInUseException if another process holds an exclusive lock, or this process holds any lock on it
      */
     static Closeable lockForReading(Path file) throws IOException {
         return lock(file, true, StandardOpenOption.READ);

@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's data folder: what the journal plugin and the snapshot-store plugin of one actor system share.
+ * Manages the node's data directory, which the journal and snapshot store plugins of one ActorSystem share.
  *
- * <p>The folder is {@code murmuration.data-dir}; it is locked, bound to {@code murmuration.node}, and closed when the
- * actor system has terminated. The plugins open it when they are first used; a node calls {@link #open()} before that,
- * so that a wrong folder ends the start with one sentence. All methods may be called by any thread.
+ * <p>The directory is {@code murmuration.data-dir}. It is locked, bound to {@code murmuration.node}, and closed when
+ * the ActorSystem has terminated. The plugins open it on first use. A node calls {@link #open()} earlier, so that an
+ * unusable directory fails the start with a clear message. Thread-safe.
  *
  * @since 0.1.0
  */
@@ -29,8 +29,8 @@ public final class MurmurationStorage implements Extension {
 
     private static final Logger LOG = LoggerFactory.getLogger(MurmurationStorage.class);
     private static final Id ID = new Id();
-    private static final long FIRST_WORD_MILLIS = 500;
-    /** Tests put a disk with faults in front of the real one; nothing else sets it. */
+    private static final long LISTENER_WAIT_MILLIS = 500;
+    /** Lets tests wrap the disk to inject faults. Nothing else sets it. */
     static volatile UnaryOperator<Disk> disks = UnaryOperator.identity();
 
     private final Config config;
@@ -63,23 +63,21 @@ public final class MurmurationStorage implements Extension {
     }
 
     /**
-     * Opens the data folder and recovers the journal, if that was not done yet. Blocks for as long as reading the
-     * journal takes.
+     * Opens the data directory and recovers the journal, unless that is already done. Blocks until the journal is read.
      *
-     * @throws StorageException if the folder cannot be used; the message is one sentence for the operator. A later call
-     *     throws the same again
-     * @throws DamagedJournalException if something that may have been acknowledged is damaged
+     * @throws StorageException if the directory cannot be used; the message is meant for the operator, and later calls
+     *     throw the same exception
+     * @throws DamagedJournalException if data that may have been acknowledged is corrupt
      */
     public void open() {
         opened();
     }
 
     /**
-     * Completes when the storage has ended for good, with the reason: an I/O error, a failed force, or a folder that
-     * could not be opened.
+     * Returns a stage that completes when the storage has failed permanently: after an I/O error or a failed fsync, or
+     * if the directory could not be opened.
      *
-     * <p>A node that sees this is not alive any more: it should exit with code 3 and be started again. The same process
-     * never writes to the journal again.
+     * <p>The process never writes to the journal again. It should exit with code 3 and be restarted.
      *
      * @return a stage that completes with the reason, or never
      */
@@ -88,7 +86,7 @@ public final class MurmurationStorage implements Extension {
     }
 
     /**
-     * Says whether the storage has ended for good.
+     * Returns whether the storage has failed permanently.
      *
      * @return true once {@link #failed()} has completed
      */
@@ -96,7 +94,7 @@ public final class MurmurationStorage implements Extension {
         return failed.isDone();
     }
 
-    /** The opened storage; opens it if need be. */
+    /** Returns the storage, opening it if necessary. */
     synchronized Storage opened() {
         if (refusal != null) {
             throw refusal;
@@ -117,15 +115,16 @@ public final class MurmurationStorage implements Extension {
     }
 
     /**
-     * Who is told may end the process, and {@code System.exit} waits for actors that wait for their writes: so it holds
-     * up no thread of the storage for long. But it may have the first word, and spare the process all others.
+     * Notifies listeners on a separate thread. A listener may call {@code System.exit}, which waits for actors that
+     * wait for their writes, so it must not block a storage thread for long. The short wait lets it halt the process
+     * before the failure causes further errors.
      */
     private void fail(Throwable why) {
-        Thread teller = new Thread(() -> failed.complete(why), "murmuration-storage-failed");
-        teller.setDaemon(true);
-        teller.start();
+        Thread notifier = new Thread(() -> failed.complete(why), "murmuration-storage-failed");
+        notifier.setDaemon(true);
+        notifier.start();
         try {
-            teller.join(FIRST_WORD_MILLIS);
+            notifier.join(LISTENER_WAIT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -134,8 +133,8 @@ public final class MurmurationStorage implements Extension {
     private Storage openConfigured() {
         try {
             if (!config.hasPath("murmuration.node")) {
-                throw new StorageException("murmuration.node is not set; give this node a name that stays the same over"
-                        + " restarts, because its data folder is bound to it.");
+                throw new StorageException("murmuration.node is not set; give this node a name that stays the same"
+                        + " across restarts, because its data directory is bound to it.");
             }
             JournalSettings settings = JournalSettings.of(
                     config.getBytes("murmuration.journal.segment-bytes"),
@@ -143,19 +142,19 @@ public final class MurmurationStorage implements Extension {
             Path folder = Path.of(config.getString("murmuration.data-dir"));
             return Storage.open(disks.apply(new LocalDisk()), folder, config.getString("murmuration.node"), settings);
         } catch (ConfigException | InvalidPathException e) {
-            throw new StorageException("The configuration of the storage cannot be read (" + e.getMessage() + ").", e);
+            throw new StorageException("The storage configuration cannot be read (" + e.getMessage() + ").", e);
         }
     }
 
     private synchronized void close() {
         if (refusal == null) {
-            refusal = new StorageException("The storage is closed because the actor system has terminated.");
+            refusal = new StorageException("The storage is closed because the ActorSystem has terminated.");
         }
         if (storage != null) {
             try {
                 storage.close();
             } catch (IOException e) {
-                LOG.warn("[storage] could not close the data folder in order ({})", e.toString());
+                LOG.warn("[storage] could not close the data directory cleanly ({})", e.toString());
             }
             storage = null;
         }

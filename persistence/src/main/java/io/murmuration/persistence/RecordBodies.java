@@ -10,7 +10,10 @@ import java.nio.ByteBuffer;
 final class RecordBodies {
     private RecordBodies() {}
 
-    /** Whether the body is exactly one value of its kind, with numbers that a writer can produce. Does not move it. */
+    /**
+     * Whether the body is exactly one value of its kind, with numbers that a writer can produce. Does not change the
+     * buffer's position.
+     */
     static boolean isWellFormed(RecordKind kind, ByteBuffer body) {
         ByteBuffer rest = body.duplicate();
         try {

@@ -15,11 +15,11 @@ import java.util.zip.Checksum;
  *  8  u16  marker
  * 10  u8   kind
  * 11  u8   zero
- * 12  u32  offset at which the record's group begins: what was written by one write and made durable by one force
+ * 12  u32  offset at which the record's write group begins (the records of one write and one fsync)
  * </pre>
  *
- * <p>The segment and the position go into the checksum, so an old record with a good checksum never passes for a new
- * one. The group tells a torn tail from damage: a later group exists only if the earlier one was durable.
+ * <p>The checksum covers the segment and the position, so an old record is never mistaken for a new one. The write
+ * group distinguishes a torn tail from corruption: a later group exists only if the earlier one was durable.
  *
  * <p>Not thread-safe; each reader and writer has its own.
  */
@@ -36,7 +36,7 @@ final class RecordFrame {
         this.checksum = checksums.get();
     }
 
-    /** The bytes that a record with such a body takes in a file. */
+    /** The size in a file of a record with a body of this size. */
     static long framedBytes(long bodyBytes) {
         return (HEADER_BYTES + bodyBytes + ALIGNMENT - 1) & -ALIGNMENT;
     }
@@ -58,7 +58,7 @@ final class RecordFrame {
         buffer.putInt(start + 4, checksum(buffer, start, buffer.position(), segment, position));
     }
 
-    /** The framed size that the header at {@code start} claims, or -1 if those bytes are no header of a record. */
+    /** The framed size that the header at {@code start} claims, or -1 if those bytes are not a record header. */
     static long claimedBytes(ByteBuffer buffer, int start) {
         int bodyBytes = buffer.getInt(start);
         boolean plausible = bodyBytes >= 0
@@ -68,7 +68,7 @@ final class RecordFrame {
         return plausible ? framedBytes(bodyBytes) : -1;
     }
 
-    /** Says whether the bytes from {@code start} to {@code end} are the record of this segment at this position. */
+    /** Whether the bytes from {@code start} to {@code end} are a valid record of this segment at this position. */
     boolean isIntact(ByteBuffer buffer, int start, int end, SegmentId segment, long position) {
         return buffer.getInt(start + 4) == checksum(buffer, start, end, segment, position);
     }

@@ -2,19 +2,19 @@ package io.murmuration.persistence;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a record of a segment says. The code is stored and never changes its meaning. */
+/** The type of a record in a segment. The codes are stored on disk, so their meanings never change. */
 enum RecordKind {
-    /** All facts that must outlive earlier segments; the first record of every segment. */
+    /** The metadata that must outlive earlier segments; the first record of every segment. */
     CHECKPOINT(1),
-    /** A persistence id and the small number that stands for it in later records. */
+    /** A persistence id and the small number that represents it in later records. */
     STREAM(2),
     /** The events of one atomic write. */
     EVENTS(3),
-    /** Everything of a persistence id up to a sequence number is deleted. */
+    /** Deletes a persistence id's events up to a sequence number. */
     DELETED(4),
     /** The segment is complete and a later one exists; always the last record. */
     SEALED(5),
-    /** An {@link #EVENTS} record repeated from an earlier segment; it lies behind newer ones of its persistence id. */
+    /** An {@link #EVENTS} record copied from an earlier segment. It may follow newer records of its persistence id. */
     COPIED(6);
 
     private static final RecordKind[] BY_CODE = {null, CHECKPOINT, STREAM, EVENTS, DELETED, SEALED, COPIED};

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all segments once and builds the index.
+ * Reads all segments and builds the index.
  *
- * <p>Changes no file. Cuts only a torn tail of the last segment, by not counting it, and refuses any other damage. What
- * it returns may lie in the page cache only; {@link SegmentWriter#replacing} makes it durable before it is relied upon.
+ * <p>It changes no file. It ignores a torn tail in the last segment, and throws on any other corruption. The recovered
+ * records may exist only in the page cache, so {@link SegmentWriter#replacing} makes them durable before they are used.
  */
 final class Recovery {
 
@@ -34,23 +34,24 @@ final class Recovery {
     }
 
     /**
-     * What was found.
+     * The result of a recovery.
      *
      * @param index the journal's content
      * @param last the last segment, or null if there is none
-     * @param superseded a segment whose content the last one repeats, to be deleted; 0 if none
-     * @param torn whether behind the end of the last segment lies a write that was never confirmed
+     * @param superseded the segment that the last one has rewritten, which must be deleted; 0 if none
+     * @param torn whether an incomplete, unacknowledged write follows the last segment's records
      */
     record Recovered(JournalIndex index, @Nullable Segment last, long superseded, boolean torn) {}
 
-    /** Reads the folder's segments; warns of a torn tail, and says of damage what is lost by it. */
+    /** Reads the segments, logs a warning for a torn tail, and adds the lost ranges to any corruption error. */
     static Recovered run(SegmentWriter.Place place, SortedSet<Long> numbers) throws IOException {
         try {
             Recovered recovered = read(place, numbers);
             Segment last = recovered.last();
             if (last != null && recovered.torn()) {
                 LOG.warn(
-                        "[journal] cut a torn tail (a write that was never confirmed) file={} offset={}",
+                        "[journal] truncated a torn tail (an incomplete write that was never acknowledged) file={}"
+                                + " offset={}",
                         last.id().in(place.folder()),
                         last.end());
             }
@@ -60,7 +61,7 @@ final class Recovery {
         }
     }
 
-    /** Reads the folder's segments and says nothing but what it returns or throws. */
+    /** Reads the segments without logging. */
     static Recovered read(SegmentWriter.Place place, SortedSet<Long> numbers) throws IOException {
         return new Recovery(place).run(numbers);
     }
@@ -81,7 +82,7 @@ final class Recovery {
                 throw new DamagedJournalException(
                         pathOf(number),
                         0,
-                        "the newest segment does not know this file; it is not part of the journal.");
+                        "the newest segment does not list this file; it is not part of the journal.");
             }
             readEarlier(listed);
         }
@@ -103,7 +104,7 @@ final class Recovery {
         try (SegmentReader reader = SegmentReader.open(place, number)) {
             if (!reader.header().id().equals(listed.id())) {
                 throw new DamagedJournalException(
-                        reader.path(), 0, "the file is not the segment of this number that later segments know.");
+                        reader.path(), 0, "the file is not the segment of this number that the newest segment lists.");
             }
             Segment segment = new Segment(listed.id(), listed.end());
             index.add(segment);
@@ -129,7 +130,7 @@ final class Recovery {
         }
     }
 
-    /** Takes in all intact records before {@code limit} and returns where the last one ends. */
+    /** Indexes all intact records before {@code limit}, and returns where the last one ends. */
     private long readRecords(SegmentReader reader, Segment segment, long limit) throws IOException {
         SegmentReader.Found found = checkpointRecord(reader);
         takeCheckpoint(reader, Checkpoint.decode(found.body()));
@@ -156,10 +157,10 @@ final class Recovery {
                 throw new DamagedJournalException(
                         reader.path(),
                         found.position(),
-                        "the segment says that a later one exists, but no later file is in the folder.");
+                        "the segment is sealed, so a later one must exist, but the directory has none.");
             case CHECKPOINT ->
                 throw new DamagedJournalException(
-                        reader.path(), found.position(), "a second checkpoint lies in the middle of the segment.");
+                        reader.path(), found.position(), "there is a second checkpoint in the middle of the segment.");
         }
     }
 
@@ -221,13 +222,13 @@ final class Recovery {
         Path file = gap.file() == null ? last.id().in(place.folder()) : gap.file();
         String lacking = missing.isEmpty()
                 ? "."
-                : "; missing from the folder: "
+                : "; missing from the directory: "
                         + String.join(
                                 ", ", missing.stream().map(SegmentId::fileName).toList()) + ".";
         throw new DamagedJournalException(file, gap.offset(), gap.finding() + lacking);
     }
 
-    /** Later writes would be lost: by a number that is given out twice, or by a deletion that covers them. */
+    /** Rejects states that would lose later writes: a stream number assigned twice, or a deletion of future events. */
     private void refuseImpossibleStreams(Segment last) {
         for (StreamIndex stream : index.streams()) {
             if (stream.id() >= index.nextStreamId() || stream.deletedTo() > stream.highest()) {

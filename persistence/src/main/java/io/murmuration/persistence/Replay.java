@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the live events of one persistence id, in order; a segment is opened each time that the order comes to it. */
+/** Reads the live events of one persistence id in order, opening one segment at a time. */
 final class Replay {
 
     private final SegmentWriter.Place place;
@@ -47,7 +47,7 @@ final class Replay {
                             reader.path(),
                             offset,
                             "the record of " + persistenceId
-                                    + " here was intact when the node started and no longer is.");
+                                    + " here was intact when the node started, but is now corrupt.");
                 }
                 handOver(found.body(), first);
             }

@@ -15,10 +15,10 @@ import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns events and snapshots into bytes and back through Pekko serialization.
+ * Encodes and decodes events and snapshots with Pekko serialization.
  *
  * <p>An event is: u8 format, i64 timestamp, writer, manifest of the event adapter, metadata if there is any, serializer
- * id and manifest of the payload, and the payload up to the end. Tags are not stored. Safe for any thread.
+ * id and manifest of the payload, and the payload up to the end. Tags are not stored. Thread-safe.
  */
 final class ReprCodec {
 
@@ -61,10 +61,10 @@ final class ReprCodec {
     }
 
     /**
-     * An event as it is stored; its objects are not decoded yet.
+     * A stored event whose objects are not decoded yet.
      *
      * @param timestamp when it was written, in milliseconds since 1970
-     * @param writer which life of the persistent actor wrote it
+     * @param writer the instance of the persistent actor that wrote it
      * @param adapter the manifest of the event adapter
      * @param metadata what the persistent actor attached, or null
      * @param payload the event
@@ -93,15 +93,15 @@ final class ReprCodec {
         return attached == null ? repr : repr.withMetadata(attached);
     }
 
-    /** Takes an event apart and copies it out of the buffer. */
+    /** Parses an event's fields and copies them out of the buffer. */
     static Parts parts(String persistenceId, long sequenceNr, ByteBuffer event) {
         try {
             return readParts(persistenceId, sequenceNr, event);
         } catch (BufferUnderflowException e) {
-            String finding = "its fields do not fit its length";
+            String finding = "its fields do not match its length";
             throw new StorageException(
                     "Event " + sequenceNr + " of " + persistenceId + " is malformed although its checksum is valid: "
-                            + finding + ". " + DamagedJournalException.WAY_OUT,
+                            + finding + ". " + DamagedJournalException.REMEDY,
                     new StreamCorruptedException(finding));
         }
     }
@@ -110,7 +110,7 @@ final class ReprCodec {
         byte format = event.get();
         if (format != FORMAT) {
             throw new StorageException("Event " + sequenceNr + " of " + persistenceId + " is stored in format " + format
-                    + " and this program reads format " + FORMAT + "; run the version that wrote it, or a later one.");
+                    + ", but this version reads format " + FORMAT + "; run the version that wrote it, or a later one.");
         }
         long timestamp = event.getLong();
         String writer = Checkpoint.readName(event);

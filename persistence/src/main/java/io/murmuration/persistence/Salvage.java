@@ -12,17 +12,17 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * What an inspection learns while it reads whatever can be read: what each segment holds, and of a damaged journal
- * where the damage lies and where the events lie that are left.
+ * Collects what an inspection finds while it reads all intact records: the content of each segment and, for a corrupt
+ * journal, the locations of the corruption and of the surviving events.
  */
 final class Salvage implements DamageSurvey.Finds {
 
     private final boolean collects;
-    /** The segments of a journal that is whole. */
+    /** The segments, if the journal is intact. */
     private final Map<Long, Segment> segments = new HashMap<>();
 
     private final long newest;
-    /** What lies behind it in the newest segment was never confirmed. */
+    /** The end of the log in the newest segment. Anything after it was never acknowledged. */
     private final long end;
 
     private final Map<Long, Tally> tallies = new HashMap<>();
@@ -31,10 +31,10 @@ final class Salvage implements DamageSurvey.Finds {
     private final Map<Integer, Long> highest = new HashMap<>();
     private final Map<Integer, Long> deletedTo = new HashMap<>();
     private final Map<Integer, CopiedPlaces> places = new HashMap<>();
-    /** Where segments end, as the newest one says. */
+    /** The earlier segments and their end offsets, from the newest checkpoint. */
     private final Map<Long, Checkpoint.Earlier> expected = new HashMap<>();
 
-    /** What was read of a segment. */
+    /** The counts for one segment. */
     private static final class Tally {
         private final Path path;
         private long end;
@@ -51,7 +51,7 @@ final class Salvage implements DamageSurvey.Finds {
         this.end = end;
     }
 
-    /** Counts what is in the segments of a journal that is whole. */
+    /** Creates an instance that counts the records of an intact journal. */
     static Salvage counting(JournalIndex whole) {
         List<Segment> all = whole.segments();
         Segment last = all.isEmpty() ? null : all.get(all.size() - 1);
@@ -62,7 +62,7 @@ final class Salvage implements DamageSurvey.Finds {
         return salvage;
     }
 
-    /** Collects what is left of a damaged journal. */
+    /** Creates an instance that collects the surviving records of a corrupt journal. */
     static Salvage collecting(SortedSet<Long> numbers) {
         return new Salvage(true, numbers.isEmpty() ? 0 : numbers.last(), Long.MAX_VALUE);
     }
@@ -114,7 +114,7 @@ final class Salvage implements DamageSurvey.Finds {
         }
     }
 
-    /** In the newest segment this is damage only under the conditions of {@link TailRule}. */
+    /** In the newest segment, a hole is corruption only under the conditions of {@link TailRule}. */
     @Override
     public void hole(SegmentReader reader, long from, SegmentReader.Found next) {
         long number = reader.header().id().number();
@@ -123,7 +123,7 @@ final class Salvage implements DamageSurvey.Finds {
             damages.add(new DamagedJournalException(
                     reader.path(),
                     from,
-                    "no intact record begins here; the next one lies at offset " + next.position() + "."));
+                    "no intact record begins here; the next one is at offset " + next.position() + "."));
         }
     }
 
@@ -132,7 +132,7 @@ final class Salvage implements DamageSurvey.Finds {
         damages.add(why);
     }
 
-    /** Each place of damage that was met. */
+    /** Returns each corrupt location that was found. */
     List<DamagedJournalException> damages() {
         List<DamagedJournalException> all = new ArrayList<>(damages);
         tallies.forEach((number, tally) -> {
@@ -148,7 +148,7 @@ final class Salvage implements DamageSurvey.Finds {
         return all;
     }
 
-    /** Where the events lie that can be read. */
+    /** Builds an index of the readable events. */
     JournalIndex index() {
         JournalIndex index = new JournalIndex();
         names.forEach((id, name) -> {
@@ -164,7 +164,7 @@ final class Salvage implements DamageSurvey.Finds {
         return index;
     }
 
-    /** What a segment's file is and holds. */
+    /** Summarizes a segment file. */
     SegmentFile describe(long number, Path file, Use use, long size) {
         Tally tally = tallies.get(number);
         if (tally == null) {

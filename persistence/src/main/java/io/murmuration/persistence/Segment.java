@@ -1,13 +1,13 @@
 package io.murmuration.persistence;
 
 /**
- * A segment file that exists, and how many live records it still holds.
+ * Tracks the extent and the live records of a segment file.
  *
- * <p>Used by the thread that recovers and then by the writer thread only.
+ * <p>Confined to the recovering thread, and afterwards to the writer thread.
  */
 final class Segment {
 
-    /** A segment is mostly dead if its live records take at most this part of what was written to it. */
+    /** A segment is mostly dead if its live records take at most one part in this many of its written bytes. */
     private static final int MOSTLY_DEAD_PART = 3;
 
     private final SegmentId id;
@@ -25,7 +25,7 @@ final class Segment {
         return id;
     }
 
-    /** Where the checkpoint ends that it begins with. */
+    /** The offset at which its checkpoint ends. */
     long begin() {
         return begin;
     }
@@ -61,7 +61,7 @@ final class Segment {
         return live == 0;
     }
 
-    /** Says whether copying its live records gives back at least twice as many bytes as it writes. */
+    /** Whether copying its live records frees at least twice as many bytes as it writes. */
     boolean isMostlyDead() {
         return liveBytes * MOSTLY_DEAD_PART <= end - begin;
     }

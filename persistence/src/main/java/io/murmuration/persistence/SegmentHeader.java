@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The first 64 bytes of a segment file.
  *
- * <p>A file gets its final name only after its header and everything before {@code durableTo} were forced, so damage
- * there is never a torn write.
+ * <p>A file gets its final name only after its header and everything before {@code durableTo} were fsynced, so
+ * corruption there is never a torn write.
  *
  * @param id the segment
  * @param journal the identity of the journal to which it belongs
- * @param durableTo where the part ends that was durable before the file got its name
- * @param recycled whether the file was a segment before, whose records may lie behind the end of this one's; if not,
- *     only zeros do
+ * @param durableTo the offset up to which the file was durable before it got its name
+ * @param recycled whether the file is a reused segment, whose old records may follow the new ones; otherwise only zeros
+ *     follow
  */
 record SegmentHeader(SegmentId id, UUID journal, long durableTo, boolean recycled) {
 
     static final int BYTES = 64;
-    /** 2 since there are copied records, which a program for version 1 would take for damage. */
+    /** Version 2 adds copied records, which a reader of version 1 would mistake for corruption. */
     static final int VERSION = 2;
 
     private static final long MAGIC = 0x4D55_524D_5741_4C00L; // MURMWAL
@@ -39,7 +39,7 @@ record SegmentHeader(SegmentId id, UUID journal, long durableTo, boolean recycle
     /**
      * Reads a header.
      *
-     * @return the header, or a sentence that says what is wrong with it
+     * @return the header, or a description of what is wrong with it
      */
     static Parsed decode(ByteBuffer buffer, Checksum checksum) {
         if (buffer.remaining() < BYTES) {
@@ -47,17 +47,17 @@ record SegmentHeader(SegmentId id, UUID journal, long durableTo, boolean recycle
         }
         int start = buffer.position();
         if (buffer.getLong(start) != MAGIC) {
-            return Parsed.wrong("the file does not begin like a segment of a Murmuration journal.");
+            return Parsed.wrong("the file does not begin with a Murmuration segment header.");
         }
         checksum.reset();
         checksum.update(buffer.slice(start, CHECKED_BYTES));
         if ((int) checksum.getValue() != buffer.getInt(start + CHECKED_BYTES)) {
-            return Parsed.wrong("the checksum of the segment header does not fit.");
+            return Parsed.wrong("the checksum of the segment header does not match.");
         }
         int version = buffer.getInt(start + 8);
         if (version < 1 || version > VERSION || buffer.getInt(start + 12) != BYTES) {
-            return Parsed.wrong("it has format version " + version + " and this program reads versions 1 to " + VERSION
-                    + "; run the program that wrote it, or a later one.");
+            return Parsed.wrong("it has format version " + version + ", but this release reads versions 1 to " + VERSION
+                    + "; run the release that wrote it, or a later one.");
         }
         SegmentId id = new SegmentId(buffer.getLong(start + 16), buffer.getLong(start + 24));
         UUID journal = new UUID(buffer.getLong(start + 32), buffer.getLong(start + 40));

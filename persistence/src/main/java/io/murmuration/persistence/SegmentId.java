@@ -7,14 +7,14 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * What tells one segment from every other.
+ * Identifies a segment, and is part of the checksum of each of its records.
  *
- * <p>It goes into the checksum of every record. A file is written again when its segment is dead, and behind the end of
- * the new records lie the old ones; {@link #of} draws the salt so that no checksum of a record of another number ever
- * fits. Two attempts at one number differ in their salts, but not in their checksums: see {@link SegmentWriter}.
+ * <p>A dead segment's file is reused, so old records may follow the new ones. {@link #of} chooses the salt so that a
+ * record never validates in a segment with another number. Two attempts to create the same segment have different salts
+ * but the same checksums: see {@link SegmentWriter}.
  *
- * @param number counts up from 1 and is never used twice in a folder whose creation was completed
- * @param salt random in its upper half; by it files of one number are told apart, and part of every checksum
+ * @param number counts up from 1, and is never reused in a fully created directory
+ * @param salt distinguishes files with the same number; its upper half is random
  */
 record SegmentId(long number, long salt) {
 
@@ -26,18 +26,18 @@ record SegmentId(long number, long salt) {
     private static final Pattern NAME = Pattern.compile("\\d{19}\\.wal");
 
     /**
-     * Makes the identity of a segment from its number and chance.
+     * Creates a segment's identity from its number and a random value.
      *
-     * <p>The lower half of the salt is such that the CRC32C of number and salt is the number's lower half. A CRC of
-     * what follows is a one-to-one function of the CRC before it; so two segments whose numbers differ never have the
-     * same checksum for the same bytes at the same position, by construction and not by luck.
+     * <p>The lower half of the salt is chosen so that the CRC32C of number and salt equals the number's lower half. For
+     * the same following bytes, a CRC is a one-to-one function of the CRC before them. So two segments with different
+     * numbers are guaranteed to have different checksums for the same bytes at the same position.
      */
     static SegmentId of(long number, long random) {
         CRC32C checksum = new CRC32C();
         ByteBuffer head = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
         int high = (int) (random ^ random >>> 32);
         checksum.update(head.putLong(number).putInt(high).flip());
-        // Undoes the 32 steps that the last four bytes will take, from the result that is wanted.
+        // Run the 32 CRC steps of the last four bytes backwards from the desired result.
         int register = ~(int) number;
         for (int bit = 0; bit < Integer.SIZE; bit++) {
             register = register < 0 ? (register ^ CRC32C_POLYNOMIAL) << 1 | 1 : register << 1;

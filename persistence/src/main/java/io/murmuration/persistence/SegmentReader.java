@@ -10,12 +10,12 @@ import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads records of one segment through a window that moves forward, so that a file is read in large pieces.
+ * Reads the records of one segment through an adaptive read-ahead window.
  *
- * <p>The window grows while most of it is used and shrinks while it is not: a scan reads each byte once in large
- * pieces, and the replay of one of many groups whose records lie scattered reads little more than its own.
+ * <p>The window grows while most of it is used, and shrinks otherwise. A scan thus reads each byte once in large
+ * chunks, while the replay of one group's scattered records reads little more than those records.
  *
- * <p>Hands out a record only if its checksum fits. Not thread-safe.
+ * <p>It returns a record only if its checksum is valid. Not thread-safe.
  */
 final class SegmentReader implements Closeable {
 
@@ -76,18 +76,19 @@ final class SegmentReader implements Closeable {
             throw new DamagedJournalException(
                     path,
                     0,
-                    "the file belongs to journal " + header.journal() + ", but this folder to " + journal + ".");
+                    "the file belongs to journal " + header.journal() + ", but this directory belongs to journal "
+                            + journal + ".");
         }
         return header;
     }
 
     /**
-     * A record. Its body is valid until the reader is asked for the next one.
+     * An intact record. Its body is valid until the next read.
      *
-     * @param kind what it says
+     * @param kind its type
      * @param position where it begins
      * @param next where the next one begins
-     * @param groupStart where its group begins
+     * @param groupStart where its write group begins
      * @param body its content
      */
     record Found(RecordKind kind, long position, long next, long groupStart, ByteBuffer body) {}
@@ -101,9 +102,9 @@ final class SegmentReader implements Closeable {
     }
 
     /**
-     * The record at a position, or null if there is none whose checksum fits.
+     * Returns the record at a position, or null if there is none with a valid checksum.
      *
-     * @throws DamagedJournalException if the checksum fits but the body is malformed, which no torn write explains
+     * @throws DamagedJournalException if the checksum is valid but the body is malformed, which no torn write explains
      */
     @Nullable
     Found at(long position) throws IOException {
@@ -135,7 +136,7 @@ final class SegmentReader implements Closeable {
         return size;
     }
 
-    /** Says whether what lies at a position, up to the end of the file or of a record's header, is zero. */
+    /** Whether the bytes at a position are zero, for the length of a record header or up to the end of the file. */
     boolean isZeroAt(long position) throws IOException {
         int bytes = (int) Math.max(0, Math.min(RecordFrame.HEADER_BYTES, size - position));
         if (bytes == 0) {
@@ -145,7 +146,7 @@ final class SegmentReader implements Closeable {
         return window.slice(start, bytes).mismatch(ByteBuffer.allocate(bytes)) < 0;
     }
 
-    /** Where the bytes that are not zero end, looking from a position on; the position itself if there are none. */
+    /** Returns the offset after the last non-zero byte, or {@code from} if only zeros follow it. */
     long endOfContent(long from) throws IOException {
         long end = from;
         for (long at = from; at < size; ) {
@@ -175,14 +176,15 @@ final class SegmentReader implements Closeable {
             DiskIo.readFully(file, window, position);
             window.flip();
             if (window.limit() < bytes) {
-                throw new IOException(path + " ended at offset " + (position + window.limit()) + " while it was read");
+                throw new IOException(
+                        path + " ended at offset " + (position + window.limit()) + " while it was being read");
             }
             return 0;
         }
         return (int) index;
     }
 
-    /** Makes the next window larger or smaller by how much of the one before was used, but large enough. */
+    /** Sizes the next window by how much of the previous one was used, but to at least {@code bytes}. */
     private void resize(int bytes) {
         if (used * 2 >= window.limit()) {
             windowBytes = Math.min(WINDOW_BYTES_MAX, 2 * windowBytes);

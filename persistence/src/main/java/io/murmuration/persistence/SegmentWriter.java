@@ -8,10 +8,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segment that is written to.
+ * Creates a segment and appends write groups to it.
  *
- * <p>A segment gets its final name only when its beginning is durable. After any failure it must not be used again: a
- * second force would report success although the first has lost the data (ATC'20).
+ * <p>A segment gets its final name only when its beginning is durable. After any failure the writer must not be used
+ * again: a second fsync may report success although the first one lost the data (ATC'20).
  */
 final class SegmentWriter implements Closeable {
 
@@ -31,15 +31,15 @@ final class SegmentWriter implements Closeable {
         this.allocated = allocated;
     }
 
-    /** Where and for whom segments are made. */
+    /** The location, identity and settings of a journal. */
     record Place(Disk disk, Path folder, UUID journal, JournalSettings settings) {}
 
-    /** A file for a segment, under a name of which nothing is believed: one that was a segment before, or a new one. */
+    /** A new or reused file for a segment, under a temporary name that recovery ignores. */
     private record Blank(Disk.File file, Path name, boolean recycled) {
 
         /**
-         * A segment that repeats another one never gets a used file: what is left of an attempt that a power failure
-         * undid has the same number, and so would fit behind the records of the next attempt.
+         * A segment that rewrites another never gets a reused file. An earlier attempt that a power failure undid had
+         * the same number, so its leftover records would validate after those of this attempt.
          */
         static Blank take(Disk disk, JournalIndex index, Path path, boolean repeats) throws IOException {
             Path spare = repeats ? null : index.takeSpare();
@@ -51,15 +51,15 @@ final class SegmentWriter implements Closeable {
         }
     }
 
-    /** Creates an empty segment behind all others and adds it to the index. */
+    /** Creates an empty segment after all others and adds it to the index. */
     static SegmentWriter following(Place place, JournalIndex index, long number) throws IOException {
         return create(place, index, number, 0);
     }
 
     /**
-     * Creates a segment that repeats the live records of the last one, which may lie in the page cache only.
+     * Creates a segment that rewrites the live records of the last one, which may exist only in the page cache.
      *
-     * <p>When this returns they are durable; the old segment is no longer in the index and may be deleted.
+     * <p>On return they are durable. The old segment is no longer in the index and may be deleted.
      */
     static SegmentWriter replacing(Place place, JournalIndex index, Segment last) throws IOException {
         return create(place, index, last.id().number() + 1, last.id().number());
@@ -120,7 +120,7 @@ final class SegmentWriter implements Closeable {
                 SegmentReader.Found found = reader.at(at);
                 if (found == null) {
                     throw new DamagedJournalException(
-                            reader.path(), at, "a record that was intact a moment ago no longer is.");
+                            reader.path(), at, "the record here was intact during recovery, but is now corrupt.");
                 }
                 if (found.kind().holdsEvents()) {
                     copyIfLive(index, old, found, target, buffer);
@@ -140,7 +140,7 @@ final class SegmentWriter implements Closeable {
         EventsBody events = EventsBody.read(found.body().duplicate());
         StreamIndex stream = index.stream(events.stream());
         if (stream == null) {
-            throw new IllegalStateException("The index lost the persistence id of number " + events.stream() + ".");
+            throw new IllegalStateException("The index has no persistence id with number " + events.stream() + ".");
         }
         long from = StreamIndex.place(old.id().number(), found.position());
         if (stream.isAt(events.last(), from)) {
@@ -160,19 +160,19 @@ final class SegmentWriter implements Closeable {
         return segment;
     }
 
-    /** Where the next group begins. */
+    /** Where the next write group begins. */
     long end() {
         return segment.end();
     }
 
-    /** Says whether a group of this size belongs into the next segment. */
+    /** Whether a write group of this size needs a new segment. */
     boolean isFullFor(long bytes) {
         return segment.end() + bytes > bytesMax(segment, settings) && segment.end() > segment.begin();
     }
 
     /**
-     * With very many persistence ids the checkpoint alone is as long as a segment may be: then there is as much room
-     * for records behind it, or each group would begin a segment, and write all of them again.
+     * Returns the segment's size limit, which leaves at least as much room for records as the checkpoint takes. With
+     * very many persistence ids, each write group would otherwise begin a new segment and rewrite the checkpoint.
      */
     private static long bytesMax(Segment segment, JournalSettings settings) {
         long twice = Math.min(2 * segment.begin(), JournalSettings.SEGMENT_BYTES_MAX);
@@ -180,15 +180,14 @@ final class SegmentWriter implements Closeable {
     }
 
     /**
-     * Writes a group and makes it durable.
+     * Writes a write group and makes it durable.
      *
-     * <p>Inside the zeros that were written and forced before, the file's size does not change and {@code force(false)}
-     * is enough, at half the cost. A group that leaves them writes the next zeros in the same go and forces the size
-     * too.
+     * <p>Within the preallocated zeros the file size does not change, so {@code force(false)} is enough, at half the
+     * cost. A group that goes past them preallocates more, and fsyncs the size too.
      */
     void append(GroupBuffer group) throws IOException {
         long end = segment.end() + group.bytes();
-        DiskIo.writeFully(file, group.contentAndZeros(zeroesBehind(end)), segment.end());
+        DiskIo.writeFully(file, group.contentAndZeros(zeroesAfter(end)), segment.end());
         boolean grows = end > allocated;
         if (grows) {
             allocated = zeroes(file, end, segment, settings);
@@ -198,16 +197,16 @@ final class SegmentWriter implements Closeable {
     }
 
     /**
-     * At least a record's header, or what a crash leaves of an earlier life's records would look like the rest of a
-     * write; and up to the end of the page: the system reads one that is written in part from the disk before, unless
-     * it is in memory.
+     * Returns how many zeros to write after a write group. They cover at least a record header, or after a crash the
+     * old records of a reused file would look like a torn write. They extend to the end of the page, because the kernel
+     * first reads a partly written page from disk unless it is cached.
      */
-    private int zeroesBehind(long end) {
+    private int zeroesAfter(long end) {
         long pages = (end + RecordFrame.HEADER_BYTES + PAGE - 1) / PAGE;
         return (int) Math.max(0, Math.min(pages * PAGE, allocated) - end);
     }
 
-    /** Writes the last record, which belongs to no group that anyone waits for, and closes the file. */
+    /** Appends the final {@link RecordKind#SEALED} record in a write group of its own, and closes the file. */
     void seal(GroupBuffer buffer) throws IOException {
         long end = segment.end();
         buffer.begin(segment.id(), end, end);
@@ -223,13 +222,13 @@ final class SegmentWriter implements Closeable {
         file.close();
     }
 
-    /** Marks the end in a file that was a segment before and returns its size, up to which it is allocated. */
+    /** Marks the end of the log in a reused file, and returns the file's allocated size. */
     private static long endMark(Disk.File file, long end, long size) throws IOException {
         DiskIo.writeFully(file, ZEROS.slice(0, (int) Math.min(RecordFrame.HEADER_BYTES, size - end)), end);
         return size;
     }
 
-    /** Writes zeros behind the end and returns up to where the file is now allocated. */
+    /** Preallocates zeros after the end of the log, and returns the file's allocated size. */
     private static long zeroes(Disk.File file, long end, Segment segment, JournalSettings settings) throws IOException {
         long target = Math.max(end, Math.min(end + settings.preallocatedBytes(), bytesMax(segment, settings)));
         long at = end;

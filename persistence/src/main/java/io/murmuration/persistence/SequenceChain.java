@@ -9,17 +9,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds records that are missing between others.
+ * Detects missing records during recovery.
  *
- * <p>Each record names the sequence number before it. Records that follow one another make a run; runs begin anew where
- * something was deleted, and where records were copied. What no run covers is missing; it may be missing only if it is
- * deleted, which is known when everything was read.
+ * <p>Each record names the preceding sequence number. Consecutive records form a run, and a new run begins after a
+ * deletion or where records were copied. Sequence numbers that no run covers must have been deleted, which can be
+ * checked only once all records are read.
  */
 final class SequenceChain {
 
     private final Map<StreamIndex, Runs> streams = new HashMap<>();
 
-    /** Records that follow one another: the number before the first one, and the number of the last one. */
+    /** Consecutive records, covering the sequence numbers above {@code previous} up to {@code last}. */
     private static final class Run {
         private final long previous;
         private final long first;
@@ -36,7 +36,7 @@ final class SequenceChain {
         }
     }
 
-    /** What was read of one persistence id; copies have runs of their own, as they lie behind newer records. */
+    /** The runs of one persistence id. Copies form separate runs, because they follow newer records. */
     private static final class Runs {
         private final List<Run> all = new ArrayList<>();
         private @Nullable Run written;
@@ -64,12 +64,12 @@ final class SequenceChain {
         }
     }
 
-    /** Notes a record in the order of the log. */
+    /** Adds a record. Call it in log order. */
     void read(StreamIndex stream, EventsBody events, boolean copied, Path file, long offset) {
         streams.computeIfAbsent(stream, any -> new Runs()).read(events, copied, file, offset);
     }
 
-    /** The first place where something is missing that was not deleted, or null. */
+    /** Returns the first gap that no deletion explains, or null. */
     @Nullable
     Gap firstGap(Iterable<StreamIndex> all) {
         for (StreamIndex stream : all) {
@@ -114,6 +114,6 @@ final class SequenceChain {
                         + " are missing or out of order");
     }
 
-    /** Where and what is missing; without a file if it is the end of a stream. */
+    /** The location and description of a gap. The file is null if the end of a stream is missing. */
     record Gap(@Nullable Path file, long offset, String finding) {}
 }

@@ -14,7 +14,7 @@ import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of a snapshot's file.
+ * Reads and writes snapshot files, in this format:
  *
  * <pre>
  *  u64 magic, u32 version, u32 length of the head, u32 CRC32C of these three and of the head
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *  blocks of at most 2 MiB of the state: u32 length, u32 CRC32C of block number, length and content; content
  * </pre>
  *
- * <p>Each block has a checksum of its own, so that damage is found before the whole is read.
+ * <p>Each block has its own checksum, so that corruption is detected before the whole file is read.
  */
 final class SnapshotFile {
 
@@ -35,7 +35,7 @@ final class SnapshotFile {
 
     private SnapshotFile() {}
 
-    /** Says what is wrong with a snapshot's file. */
+    /** Thrown when a snapshot file is corrupt. */
     static final class DamagedSnapshotException extends IOException {
 
         private static final long serialVersionUID = 1L;
@@ -44,7 +44,7 @@ final class SnapshotFile {
         private final String finding;
 
         DamagedSnapshotException(Path file, long offset, String finding) {
-            super(file + " is damaged at offset " + offset + ": " + finding);
+            super(file + " is corrupt at offset " + offset + ": " + finding);
             this.offset = offset;
             this.finding = finding;
         }
@@ -58,7 +58,7 @@ final class SnapshotFile {
         }
     }
 
-    /** What the head says: everything but the state. */
+    /** The decoded head: everything except the state. */
     record Head(SnapshotRecord withoutState, long stateBytes, long end) {}
 
     static void write(Disk.File file, SnapshotRecord snapshot, Supplier<? extends Checksum> checksums)
@@ -94,11 +94,11 @@ final class SnapshotFile {
         int read = DiskIo.readFully(file, prefix, 0);
         prefix.flip();
         if (read < PREFIX_BYTES || prefix.getLong(0) != MAGIC) {
-            throw new DamagedSnapshotException(path, 0, "it does not begin like a Murmuration snapshot.");
+            throw new DamagedSnapshotException(path, 0, "it does not begin with a Murmuration snapshot header.");
         }
         int headBytes = prefix.getInt(12);
         if (headBytes < 0 || headBytes > Math.min(HEAD_BYTES_MAX, file.size() - PREFIX_BYTES)) {
-            throw new DamagedSnapshotException(path, 12, "the length of the head is impossible.");
+            throw new DamagedSnapshotException(path, 12, "the length of the header is invalid.");
         }
         ByteBuffer head = ByteBuffer.allocate(headBytes);
         DiskIo.readFully(file, head, PREFIX_BYTES);
@@ -107,19 +107,20 @@ final class SnapshotFile {
         checksum.update(prefix.slice(0, PREFIX_BYTES - Integer.BYTES));
         checksum.update(head.duplicate());
         if ((int) checksum.getValue() != prefix.getInt(PREFIX_BYTES - Integer.BYTES)) {
-            throw new DamagedSnapshotException(path, 0, "the checksum of the head does not fit.");
+            throw new DamagedSnapshotException(path, 0, "the checksum of the header does not match.");
         }
         if (prefix.getInt(8) != VERSION) {
-            throw new DamagedSnapshotException(path, 8, "it has format version " + prefix.getInt(8) + ".");
+            throw new DamagedSnapshotException(
+                    path, 8, "it has the unsupported format version " + prefix.getInt(8) + ".");
         }
         Head decoded;
         try {
             decoded = decodeHead(head, PREFIX_BYTES + (long) headBytes);
         } catch (BufferUnderflowException e) {
-            throw new DamagedSnapshotException(path, PREFIX_BYTES, "the fields of the head do not fit its length.");
+            throw new DamagedSnapshotException(path, PREFIX_BYTES, "the fields of the header do not match its length.");
         }
         if (head.hasRemaining() || decoded.stateBytes() < 0) {
-            throw new DamagedSnapshotException(path, PREFIX_BYTES, "the head is malformed.");
+            throw new DamagedSnapshotException(path, PREFIX_BYTES, "the header is malformed.");
         }
         return decoded;
     }
@@ -139,7 +140,7 @@ final class SnapshotFile {
                 new SnapshotState(none.asItIs(), none.serializerId(), none.manifest(), blocks));
     }
 
-    /** Reads and checks all blocks of the state, each into a buffer that {@code buffers} makes for its length. */
+    /** Reads and checks all blocks of the state. {@code buffers} supplies a buffer for each block's length. */
     static void readBlocks(
             Disk.File file,
             Path path,
@@ -155,7 +156,7 @@ final class SnapshotFile {
         long left = head.stateBytes();
         while (left > 0) {
             int headRead = DiskIo.readFully(file, blockHead.clear(), position);
-            // A length is believed only as far as a block, and the state, can reach; then the checksum must fit.
+            // The length is not verified yet, so bound it by the block size and the rest of the state.
             int length = headRead < BLOCK_HEAD_BYTES ? 0 : blockHead.getInt(0);
             boolean possible = length > 0 && length <= Math.min(BLOCK_BYTES, left);
             ByteBuffer block = buffers.apply(possible ? length : 0);
@@ -165,7 +166,7 @@ final class SnapshotFile {
                     || read < length
                     || blockHead.getInt(Integer.BYTES) != blockChecksum(checksum, number, block)) {
                 throw new DamagedSnapshotException(
-                        path, position, "block " + number + " is incomplete or its checksum does not fit.");
+                        path, position, "block " + number + " is incomplete or its checksum does not match.");
             }
             sink.accept(block);
             number++;

@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of a node: one file each, written under another name, forced, renamed, and the folder forced.
+ * Stores a node's snapshots, one file each. A save writes a temporary file, fsyncs it, renames it and fsyncs the
+ * directory.
  *
- * <p>A snapshot is confirmed only when it would survive a power failure. A failed save leaves the others untouched and
- * may be repeated; a failed force is final, as for the journal. The methods block on the disk and may be called by any
- * thread.
+ * <p>A snapshot is acknowledged only when it would survive a power failure. A failed save leaves the other snapshots
+ * untouched and may be retried, but a failed fsync is final, as in the journal. Thread-safe; the methods block on disk
+ * I/O.
  */
 final class SnapshotFolder {
 
@@ -34,9 +35,9 @@ final class SnapshotFolder {
     static final String SUFFIX = ".snapshot";
     private static final String UNFINISHED_SUFFIX = ".tmp";
     private static final int NAME_LENGTH_MAX = 240;
-    /** The time of a snapshot whose head is damaged. */
+    /** The timestamp of a snapshot whose head is corrupt. */
     private static final long DAMAGED = -1;
-    /** The time of a snapshot whose head the disk did not give: it may be whole, and is looked at again. */
+    /** The timestamp of a snapshot whose head could not be read. It may be intact, so the read is retried. */
     private static final long UNREAD = -2;
 
     private final Disk disk;
@@ -51,7 +52,7 @@ final class SnapshotFolder {
         this.checksums = checksums;
     }
 
-    /** Lists the snapshots in a folder and removes what was never finished. */
+    /** Lists the snapshots in a directory and deletes unfinished files. */
     static SnapshotFolder open(Disk disk, Path folder, Supplier<? extends Checksum> checksums) throws IOException {
         SnapshotFolder snapshots = new SnapshotFolder(disk, folder, checksums);
         for (String name : VolumeEntries.listWithout(disk, folder)) {
@@ -61,7 +62,7 @@ final class SnapshotFolder {
                 snapshots.take(name);
             }
         }
-        // A rename of the process before may be in memory only.
+        // A rename by the previous process may not be durable yet.
         disk.forceFolder(folder);
         return snapshots;
     }
@@ -76,14 +77,14 @@ final class SnapshotFolder {
     }
 
     /**
-     * What the name of a snapshot's file says.
+     * The parsed name of a snapshot file.
      *
-     * @param persistenceId whose snapshot it is
+     * @param persistenceId the owner of the snapshot
      * @param sequenceNr its sequence number
      */
     record Name(String persistenceId, long sequenceNr) {
 
-        /** Reads a name; null if it is not that of a snapshot, in the one form in which the store writes it. */
+        /** Parses a file name; null unless it is exactly a name that the store would write. */
         static @Nullable Name of(String file) {
             int at = file.lastIndexOf('@');
             if (at < 0 || !file.endsWith(SUFFIX)) {
@@ -104,20 +105,20 @@ final class SnapshotFolder {
             return URLEncoder.encode(persistenceId, StandardCharsets.UTF_8) + '@' + sequenceNr + SUFFIX;
         }
 
-        /** Refuses a snapshot that is not the one of this name: someone renamed or copied the file. */
+        /** Throws if the snapshot does not match this name, which means that the file was renamed or copied. */
         void requireOf(SnapshotRecord found, Path path) throws SnapshotFile.DamagedSnapshotException {
             Name own = new Name(found.persistenceId(), found.sequenceNr());
             if (!own.equals(this)) {
                 throw new SnapshotFile.DamagedSnapshotException(
                         path,
                         0,
-                        "it holds another snapshot than its name says, that of " + own.file()
+                        "its content does not match its name, and belongs in " + own.file()
                                 + "; it was renamed or copied.");
             }
         }
     }
 
-    /** One bad sector must not keep the node from starting: only what is asked for later needs this snapshot. */
+    /** Never throws for a bad file: one bad sector must not prevent a start, and the snapshot may never be needed. */
     private long readTimestamp(Name name) {
         Path path = folder.resolve(name.file());
         try (Disk.File file = disk.openForReading(path)) {
@@ -125,10 +126,10 @@ final class SnapshotFolder {
             name.requireOf(found, path);
             return found.timestamp();
         } catch (SnapshotFile.DamagedSnapshotException e) {
-            LOG.warn("[snapshots] found a damaged snapshot ({}); it will not be used", e.getMessage());
+            LOG.warn("[snapshots] found a corrupt snapshot ({}); it will not be used", e.getMessage());
             return DAMAGED;
         } catch (IOException e) {
-            LOG.warn("[snapshots] could not read a snapshot, look at this disk file={}", path, e);
+            LOG.warn("[snapshots] could not read a snapshot; check the disk file={}", path, e);
             return UNREAD;
         }
     }
@@ -137,7 +138,7 @@ final class SnapshotFolder {
     void save(SnapshotRecord snapshot) throws IOException {
         requireUsable();
         Path target = pathOf(snapshot.persistenceId(), snapshot.sequenceNr());
-        // A former life in this process may still be writing one: it must not take this one's name.
+        // Use a unique name, because an earlier actor instance in this process may still be writing a snapshot.
         Path temporary = folder.resolve(UUID.randomUUID() + UNFINISHED_SUFFIX);
         try {
             try (Disk.File file = disk.create(temporary)) {
@@ -154,8 +155,7 @@ final class SnapshotFolder {
     }
 
     /**
-     * Loads the newest snapshot of a range; one that is damaged or that the disk does not give is passed over with a
-     * warning.
+     * Loads the newest snapshot in a range. Skips corrupt and unreadable ones with a warning.
      *
      * @throws StorageException if there are snapshots in the range and none can be read
      */
@@ -170,28 +170,28 @@ final class SnapshotFolder {
                 return Optional.of(found);
             } catch (SnapshotFile.DamagedSnapshotException e) {
                 damage = e;
-                LOG.warn("[snapshots] passed over a damaged snapshot ({}) and tries the one before", e.getMessage());
+                LOG.warn("[snapshots] skipped a corrupt snapshot ({}); trying the previous one", e.getMessage());
             } catch (IOException e) {
                 damage = e;
                 LOG.warn(
-                        "[snapshots] passed over a snapshot that could not be read and tries the one before, look at"
-                                + " this disk file={}",
+                        "[snapshots] skipped a snapshot that could not be read; trying the previous one. Check the"
+                                + " disk file={}",
                         path,
                         e);
             }
         }
         if (damage != null) {
             throw new StorageException(
-                    "Every snapshot of " + persistenceId + " that could be used is damaged or cannot be read ("
+                    "Every snapshot of " + persistenceId + " in the requested range is corrupt or unreadable ("
                             + damage.getMessage()
-                            + "). The state has to come from another node; never put an older copy of the data folder"
-                            + " in its place.",
+                            + "). The state must come from another node; never restore an older copy of the data"
+                            + " directory.",
                     damage);
         }
         return Optional.empty();
     }
 
-    /** Deletes the snapshots of a range durably, damaged ones included. */
+    /** Durably deletes the snapshots in a range, including corrupt ones. */
     void delete(String persistenceId, SnapshotRange range) throws IOException {
         requireUsable();
         List<Long> doomed = matching(persistenceId, range);
@@ -205,7 +205,7 @@ final class SnapshotFolder {
         }
     }
 
-    /** Completes with the reason when a force has failed. */
+    /** Completes with the reason when an fsync has failed. */
     CompletionStage<Throwable> failed() {
         return failed;
     }
@@ -217,7 +217,7 @@ final class SnapshotFolder {
         }
     }
 
-    /** A step that makes something durable. */
+    /** An fsync of a file or a directory. */
     @FunctionalInterface
     private interface Force {
         void run() throws IOException;
@@ -228,8 +228,9 @@ final class SnapshotFolder {
             force.run();
         } catch (IOException e) {
             StorageException reason = new StorageException(
-                    "The snapshot store could not make " + what + " durable (" + e
-                            + ") and takes nothing more in this process; repair the disk, then start the node again.",
+                    "The snapshot store could not fsync " + what + " (" + e
+                            + ") and accepts no more writes in this process; repair the disk, then start the node"
+                            + " again.",
                     e);
             if (failed.complete(reason)) {
                 LOG.error("[snapshots] {}", reason.getMessage(), e);
@@ -242,7 +243,7 @@ final class SnapshotFolder {
         timestamps.computeIfAbsent(persistenceId, any -> new TreeMap<>()).put(sequenceNr, timestamp);
     }
 
-    /** Whether it was known: of two deletions that overlap one deletes it. */
+    /** Returns whether the snapshot was known, so that only one of two concurrent deletions deletes the file. */
     private synchronized boolean forget(String persistenceId, long sequenceNr) {
         NavigableMap<Long, Long> known = timestamps.get(persistenceId);
         return known != null && known.remove(sequenceNr) != null;
@@ -250,7 +251,7 @@ final class SnapshotFolder {
 
     /** The sequence numbers of a range from the newest to the oldest. */
     private List<Long> matching(String persistenceId, SnapshotRange range) {
-        // The number alone must neither delete nor return a whole snapshot of another time.
+        // Reread unknown timestamps, or an intact snapshot outside the time range could be deleted or returned.
         for (long sequenceNr : unread(persistenceId)) {
             found(persistenceId, sequenceNr, readTimestamp(new Name(persistenceId, sequenceNr)));
         }
@@ -264,7 +265,7 @@ final class SnapshotFolder {
                 .toList();
     }
 
-    /** Unless it was deleted or replaced meanwhile. */
+    /** Records a reread timestamp, unless the snapshot was deleted or replaced meanwhile. */
     private synchronized void found(String persistenceId, long sequenceNr, long timestamp) {
         timestamps.getOrDefault(persistenceId, new TreeMap<>()).replace(sequenceNr, UNREAD, timestamp);
     }
@@ -273,7 +274,7 @@ final class SnapshotFolder {
         List<Long> matching = new ArrayList<>();
         NavigableMap<Long, Long> known = timestamps.getOrDefault(persistenceId, new TreeMap<>());
         known.descendingMap().forEach((sequenceNr, timestamp) -> {
-            // Where the head cannot be read, only the number counts.
+            // If the head is unreadable, match by sequence number only.
             long time = timestamp == DAMAGED || timestamp == UNREAD ? range.timestampMin() : timestamp;
             if (range.contains(sequenceNr, time)) {
                 matching.add(sequenceNr);
@@ -285,7 +286,8 @@ final class SnapshotFolder {
     private Path pathOf(String persistenceId, long sequenceNr) {
         String name = new Name(persistenceId, sequenceNr).file();
         if (name.length() > NAME_LENGTH_MAX) {
-            throw new StorageException("The persistence id " + persistenceId + " makes a file name of " + name.length()
+            throw new StorageException("The persistence id " + persistenceId + " results in a file name"
+                    + " of " + name.length()
                     + " characters, more than " + NAME_LENGTH_MAX + "; choose a shorter group or node name.");
         }
         return folder.resolve(name);

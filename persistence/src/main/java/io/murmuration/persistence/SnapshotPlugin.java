@@ -18,10 +18,10 @@ import scala.runtime.BoxedUnit;
 /**
  * The embedded snapshot store as a Pekko Persistence plugin: {@code murmuration.snapshot-store}.
  *
- * <p>A thin adapter: encoding and all I/O run on the dispatcher named by {@code io-dispatcher}. A save is confirmed
- * when the snapshot would survive a power failure. It deletes only what it is told to delete. A {@code byte[][]} whose
- * arrays have at most 2 MiB each is stored and returned as it is, without a serializer and without ever being one
- * array: for what is large.
+ * <p>Encoding and all I/O run on the dispatcher named by {@code io-dispatcher}. A save is acknowledged when the
+ * snapshot would survive a power failure. Snapshots are deleted only on request. For large states, a {@code byte[][]}
+ * whose arrays have at most 2 MiB each is stored and returned unchanged, without a serializer and without being joined
+ * into one array.
  *
  * @since 0.1.0
  */
@@ -32,7 +32,7 @@ public final class SnapshotPlugin extends SnapshotStore {
     private final ExecutionContext ioDispatcher;
 
     /**
-     * Called by Pekko.
+     * Creates the plugin. Called by Pekko.
      *
      * @param config the configuration of the plugin
      */
@@ -43,8 +43,8 @@ public final class SnapshotPlugin extends SnapshotStore {
     }
 
     /**
-     * A save that failed has left nothing behind. Pekko would delete what has its number, and that is the snapshot that
-     * was there before.
+     * Skips Pekko's cleanup after a failed save. The save leaves nothing behind, so the cleanup would delete the
+     * earlier snapshot with the same sequence number.
      */
     @Override
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
@@ -70,7 +70,7 @@ public final class SnapshotPlugin extends SnapshotStore {
 
     @Override
     public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
-        // Pekko leaves the time out (0) where only the number is meant.
+        // Pekko passes a timestamp of 0 to match by sequence number only.
         long timestamp = metadata.timestamp();
         SnapshotRange range = timestamp == 0
                 ? SnapshotRange.exactly(metadata.sequenceNr())
@@ -92,7 +92,7 @@ public final class SnapshotPlugin extends SnapshotStore {
                 metadata.persistenceId(), metadata.sequenceNr(), metadata.timestamp(), attached, stateOf(snapshot));
     }
 
-    /** No serializer makes one array of what is in blocks already. */
+    /** Bypasses serialization for a state that is already in blocks, to avoid one large array. */
     private SnapshotState stateOf(Object snapshot) {
         return snapshot instanceof byte[][] arrays && SnapshotState.takesAsTheyAre(arrays)
                 ? SnapshotState.of(arrays)

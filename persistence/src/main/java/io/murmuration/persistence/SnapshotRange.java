@@ -1,7 +1,7 @@
 package io.murmuration.persistence;
 
 /**
- * Which snapshots are meant; all bounds are inclusive.
+ * Selects snapshots by sequence number and timestamp. All bounds are inclusive.
  *
  * @param sequenceNrMin the lowest sequence number
  * @param sequenceNrMax the highest sequence number

@@ -3,9 +3,9 @@ package io.murmuration.persistence;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot as it is stored.
+ * A stored snapshot.
  *
- * @param persistenceId whose snapshot it is
+ * @param persistenceId the owner of the snapshot
  * @param sequenceNr its sequence number
  * @param timestamp when it was taken, in milliseconds since 1970
  * @param metadata what the persistent actor attached, or null

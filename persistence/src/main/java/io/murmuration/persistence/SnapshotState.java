@@ -8,14 +8,14 @@ import java.util.List;
 /**
  * The state of a snapshot in blocks, so that no array as large as the state is needed.
  *
- * @param asItIs whether the blocks are a {@code byte[][]} that was saved, and not an object as a serializer made it
- * @param serializerId which serializer made it; 0 if none
- * @param manifest what the serializer needs to know to read it; empty if none
+ * @param asItIs whether the blocks are a saved {@code byte[][]} rather than a serialized object
+ * @param serializerId the serializer's id; 0 if none
+ * @param manifest the serializer's manifest; empty if none
  * @param blocks the bytes, at most {@link SnapshotFile#BLOCK_BYTES} each and none of them empty
  */
 record SnapshotState(boolean asItIs, int serializerId, String manifest, List<ByteBuffer> blocks) {
 
-    /** Takes an object over without a copy. */
+    /** Wraps a serialized object without copying it. */
     static SnapshotState of(StoredObject object) {
         List<ByteBuffer> blocks = new ArrayList<>();
         byte[] bytes = object.bytes();
@@ -27,13 +27,13 @@ record SnapshotState(boolean asItIs, int serializerId, String manifest, List<Byt
         return new SnapshotState(false, object.serializerId(), object.manifest(), blocks);
     }
 
-    /** Whether these arrays can be blocks of a file as they are; all others go through a serializer. */
+    /** Whether these arrays can be stored directly as blocks. All others go through a serializer. */
     static boolean takesAsTheyAre(byte[][] arrays) {
         return Arrays.stream(arrays)
                 .allMatch(array -> array != null && array.length > 0 && array.length <= SnapshotFile.BLOCK_BYTES);
     }
 
-    /** Takes arrays over without a copy. */
+    /** Wraps the arrays without copying them. */
     static SnapshotState of(byte[][] arrays) {
         return new SnapshotState(
                 true, 0, "", Arrays.stream(arrays).map(ByteBuffer::wrap).toList());
@@ -55,7 +55,7 @@ record SnapshotState(boolean asItIs, int serializerId, String manifest, List<Byt
         return new StoredObject(serializerId, manifest, whole.array());
     }
 
-    /** A block that was read from a file has an array of its own. */
+    /** Returns a block's bytes, without copying if it has its own array, as a block read from a file does. */
     private static byte[] bytes(ByteBuffer block) {
         if (block.arrayOffset() == 0 && block.remaining() == block.array().length) {
             return block.array();

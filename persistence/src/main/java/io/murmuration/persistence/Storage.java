@@ -9,16 +9,19 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's data folder, opened: its lock, its journal and its snapshots.
+ * An open data directory: its lock, its journal and its snapshots.
  *
- * <p>Opening it either succeeds with everything durable or throws one sentence that says what to do.
+ * <p>Opening either succeeds with all recovered data durable, or throws an exception that gives the remedy.
  */
 final class Storage implements AutoCloseable {
 
     static final String LOCK_FILE = "lock";
     static final String JOURNAL_FOLDER = "journal";
     static final String SNAPSHOT_FOLDER = "snapshots";
-    /** As a part of file names, beside that of a group: letters other than A to Z take six characters or more. */
+    /**
+     * The limit for the URL-encoded node name, which shares file names with a group name. A non-ASCII letter takes six
+     * characters or more.
+     */
     private static final int NODE_NAME_LENGTH_MAX = 91;
 
     private final Closeable lock;
@@ -32,11 +35,11 @@ final class Storage implements AutoCloseable {
     }
 
     /**
-     * Opens a data folder.
+     * Opens a data directory.
      *
-     * @param folder the folder; created if it is missing and its parent exists
+     * @param folder the directory; created if it is missing and its parent exists
      * @param node the name of the node to which it must belong
-     * @throws StorageException if the folder cannot be used, is in use, belongs to another node or is damaged
+     * @throws StorageException if the directory cannot be used, is in use, belongs to another node or is corrupt
      */
     static Storage open(Disk disk, Path folder, String node, JournalSettings settings) {
         requireName(node);
@@ -52,15 +55,15 @@ final class Storage implements AutoCloseable {
             }
         } catch (FolderInUseException e) {
             throw new StorageException(
-                    "The data folder " + absolute + " is in use: " + e.getMessage()
-                            + ". Stop the other process, or set murmuration.data-dir to a folder of this node's own.",
+                    "The data directory " + absolute + " is in use: " + e.getMessage()
+                            + ". Stop the other process, or give this node its own murmuration.data-dir.",
                     e);
         } catch (IOException e) {
             DiskSpace.refuseIfFull(disk, absolute, SegmentWriter.bytesToStart(settings, new JournalIndex(), null), e);
             throw new StorageException(
-                    "The data folder " + absolute + " cannot be used (" + e
-                            + "). Give this user the right to read and write it, make room on its disk, or set"
-                            + " murmuration.data-dir to another folder.",
+                    "The data directory " + absolute + " cannot be used (" + e
+                            + "). Give this user read and write permission, free some disk space, or set"
+                            + " murmuration.data-dir to another directory.",
                     e);
         }
     }
@@ -69,9 +72,9 @@ final class Storage implements AutoCloseable {
             throws IOException {
         Identity known = Identity.read(disk, folder);
         if (known != null && !known.node().equals(node)) {
-            throw new StorageException("The data folder " + folder + " belongs to node " + known.node()
+            throw new StorageException("The data directory " + folder + " belongs to node " + known.node()
                     + ", but this is node " + node
-                    + ". Set murmuration.data-dir to this node's folder, or correct murmuration.node.");
+                    + ". Set murmuration.data-dir to this node's directory, or correct murmuration.node.");
         }
         Path journalFolder = folder.resolve(JOURNAL_FOLDER);
         Path snapshotFolder = folder.resolve(SNAPSHOT_FOLDER);
@@ -92,7 +95,7 @@ final class Storage implements AutoCloseable {
         }
     }
 
-    /** Tells a first start, also one that was cut short, from a folder that has lost a part. */
+    /** Distinguishes a first start, even an interrupted one, from a directory that has lost files. */
     private static void prepareJournalFolder(Disk disk, Path folder, Path journalFolder, @Nullable Identity known)
             throws IOException {
         JournalFiles files = JournalFiles.list(disk, journalFolder);
@@ -103,21 +106,23 @@ final class Storage implements AutoCloseable {
         }
     }
 
-    /** Refuses a folder that has lost its journal, or the file that says whose it is. */
+    /** Throws if the directory has lost its journal or its {@code node.id}. */
     static void refuseIncomplete(
             Disk disk, Path folder, Path journalFolder, JournalFiles files, @Nullable Identity known)
             throws IOException {
         if (known != null && files.numbers().isEmpty()) {
             throw new DamagedJournalException(
-                    journalFolder, 0, "the journal of node " + known.node() + " was here and has no file any more.");
+                    journalFolder,
+                    0,
+                    "the journal of node " + known.node() + " existed here, but all its segments are gone.");
         }
         if (known == null && !files.isUnused(disk, journalFolder)) {
             throw new DamagedJournalException(
-                    folder.resolve(Identity.FILE), 0, "the file is missing although the folder holds a journal.");
+                    folder.resolve(Identity.FILE), 0, "the file is missing although the directory holds a journal.");
         }
     }
 
-    /** The parent is forced also when the folder exists: a start before this one may have died in between. */
+    /** Fsyncs the parent even if the directory exists, because an earlier start may have crashed before doing so. */
     private static void createIfMissing(Disk disk, Path folder) throws IOException {
         Path parent = folder.getParent();
         if (disk.isFolder(folder)) {
@@ -127,12 +132,12 @@ final class Storage implements AutoCloseable {
             return;
         }
         if (disk.exists(folder)) {
-            throw new StorageException("The data folder " + folder
-                    + " is a file and not a folder. Move it away, or set murmuration.data-dir to another path.");
+            throw new StorageException("The data directory " + folder
+                    + " is a file, not a directory. Move it away, or set murmuration.data-dir to another path.");
         }
         if (parent == null || !disk.isFolder(parent)) {
-            throw new StorageException("The data folder " + folder + " cannot be created because " + parent
-                    + " is not a folder. Create or mount it, or set murmuration.data-dir to another path.");
+            throw new StorageException("The data directory " + folder + " cannot be created because " + parent
+                    + " is not a directory. Create or mount it, or set murmuration.data-dir to another path.");
         }
         disk.createFolder(folder);
         disk.forceFolder(parent);
@@ -143,8 +148,9 @@ final class Storage implements AutoCloseable {
                 || URLEncoder.encode(node, StandardCharsets.UTF_8).length() > NODE_NAME_LENGTH_MAX
                 || node.chars().anyMatch(Character::isISOControl)) {
             throw new StorageException("murmuration.node is \"" + node + "\" but must be a name of 1 to "
-                    + NODE_NAME_LENGTH_MAX + " printable characters that stays the same over restarts; others than A to"
-                    + " Z, digits, '.', '-' and '_' count as 3 to 12, as in a URL.");
+                    + NODE_NAME_LENGTH_MAX + " printable characters that stays the same across restarts. The name is"
+                    + " URL-encoded, so characters other than ASCII letters, digits, '.', '-' and '_' count as 3 to"
+                    + " 12.");
         }
     }
 
@@ -156,7 +162,7 @@ final class Storage implements AutoCloseable {
         return snapshots;
     }
 
-    /** Finishes what waits, closes the files and gives the folder free; keeps the lock if the disk hangs. */
+    /** Finishes the pending writes, closes the files and releases the lock. Keeps the lock if the disk hangs. */
     @Override
     public void close() throws IOException {
         journal.close();

@@ -3,7 +3,8 @@ package io.murmuration.persistence;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says in one sentence why the embedded journal or snapshot store cannot do what was asked, and what to do about it.
+ * Thrown when the embedded journal or snapshot store cannot perform an operation. The message gives the reason and the
+ * remedy.
  *
  * @since 0.1.0
  */
@@ -14,7 +15,7 @@ public class StorageException extends RuntimeException {
     /**
      * Creates the exception.
      *
-     * @param message a full sentence with the way out
+     * @param message the problem and its remedy
      */
     public StorageException(String message) {
         super(message);
@@ -23,8 +24,8 @@ public class StorageException extends RuntimeException {
     /**
      * Creates the exception with a cause.
      *
-     * @param message a full sentence with the way out
-     * @param cause what the operating system or a serializer said
+     * @param message the problem and its remedy
+     * @param cause the underlying I/O or serialization failure, or null
      */
     public StorageException(String message, @Nullable Throwable cause) {
         super(message, cause);

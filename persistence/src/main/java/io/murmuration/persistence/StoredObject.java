@@ -3,8 +3,8 @@ package io.murmuration.persistence;
 /**
  * An object as Pekko serialization encodes it.
  *
- * @param serializerId which serializer made it
- * @param manifest what the serializer needs to know to read it
+ * @param serializerId the serializer's id
+ * @param manifest the serializer's manifest
  * @param bytes the encoded object
  */
 @SuppressWarnings("ArrayRecordComponent") // Handed over, never compared; a copy per event would cost.

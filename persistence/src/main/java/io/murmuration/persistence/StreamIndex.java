@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.function.LongConsumer;
 
 /**
- * Where the records of one persistence id lie.
+ * Indexes the locations of one persistence id's records.
  *
- * <p>Holds 20 bytes per record and nothing of its content; up to 40 while the arrays have just grown. What is in it is
- * durable. The writer thread changes it, any thread may read it.
+ * <p>It holds no record content, and takes 20 bytes per record, or up to 40 just after its arrays have grown. Every
+ * indexed record is durable. Only the writer thread changes it; any thread may read it.
  */
 final class StreamIndex {
 
@@ -21,7 +21,7 @@ final class StreamIndex {
     private long highest;
     private long deletedTo;
 
-    /** Told of each record that a segment no longer holds, or holds from now on. */
+    /** Called for each record that a segment loses or gains. */
     @FunctionalInterface
     interface Change {
         void of(long segment, int bytes);
@@ -32,7 +32,7 @@ final class StreamIndex {
         this.persistenceId = persistenceId;
     }
 
-    /** A place is a segment number and an offset in one number; an offset is below 2^31. */
+    /** Packs a segment number and an offset below 2^31 into a <em>place</em>, the location of a record. */
     static long place(long segment, long offset) {
         return segment << 31 | offset;
     }
@@ -66,12 +66,12 @@ final class StreamIndex {
         return to - from;
     }
 
-    /** What the records that are not deleted take on the disk. */
+    /** The size on disk of the records that are not deleted. */
     synchronized long liveBytes() {
         return Arrays.stream(sizes, from, to).asLongStream().sum();
     }
 
-    /** What the places of the records take in memory. */
+    /** The memory that the index arrays take. */
     synchronized long indexBytes() {
         return lasts.length * (2L * Long.BYTES + Integer.BYTES);
     }
@@ -80,7 +80,7 @@ final class StreamIndex {
         return new Checkpoint.Stream(id, highest, deletedTo, persistenceId);
     }
 
-    /** Adds a record whose last event has this sequence number, behind all others. */
+    /** Appends a record whose last event has this sequence number. */
     synchronized void add(long last, long place, int bytes) {
         if (to == lasts.length) {
             int live = to - from;
@@ -103,7 +103,7 @@ final class StreamIndex {
         raiseHighest(last);
     }
 
-    /** Takes in the places of copies, each of which counts instead of the record that it repeats. */
+    /** Merges in the places of copies. Each copy replaces its original. */
     synchronized void merge(CopiedPlaces copies, Change lost, Change gained) {
         int capacity = Math.max(16, to - from + copies.size());
         StreamIndex merged = new StreamIndex(id, persistenceId);
@@ -143,7 +143,7 @@ final class StreamIndex {
         highest = Math.max(highest, sequenceNr);
     }
 
-    /** Forgets the records wholly at or below a sequence number and tells {@code freed} of each. */
+    /** Removes the records entirely at or below a sequence number, and reports each to {@code freed}. */
     synchronized void deleteTo(long sequenceNr, Change freed) {
         deletedTo = Math.max(deletedTo, sequenceNr);
         for (; from < to && lasts[from] <= deletedTo; from++) {
@@ -151,16 +151,16 @@ final class StreamIndex {
         }
     }
 
-    /** Says whether the live record that ends with this sequence number lies at this place. */
+    /** Whether the live record that ends with this sequence number is at this place. */
     synchronized boolean isAt(long last, long place) {
         int found = Arrays.binarySearch(lasts, from, to, last);
         return found >= 0 && places[found] == place;
     }
 
     /**
-     * Notes that a record lies elsewhere from now on.
+     * Updates a record's place.
      *
-     * @return the bytes it takes, or -1 if it is no longer live at the first place
+     * @return its size, or -1 if it is no longer live at the old place
      */
     synchronized int move(long last, long place, long newPlace) {
         int found = Arrays.binarySearch(lasts, from, to, last);
@@ -171,7 +171,7 @@ final class StreamIndex {
         return sizes[found];
     }
 
-    /** Tells where the live records lie that a segment holds. */
+    /** Passes the places of the live records in a segment to the sink. */
     synchronized void placesIn(long segment, LongConsumer sink) {
         for (int i = from; i < to; i++) {
             if (segmentOf(places[i]) == segment) {

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.util.Locale;
 
 /**
- * Decides what it means that no intact record begins at a position of the last segment.
+ * Distinguishes a torn tail from corruption where the intact records of the last segment end.
  *
- * <p>A group is written only after the one before it was forced. So an intact record of a later group proves that what
- * is damaged was durable, and may have been acknowledged: that is damage. Without one, the damage lies in the last
- * group that was written, which the crash cut short: a torn tail.
+ * <p>A write group is written only after the previous one was fsynced. So an intact record of a later group proves that
+ * the unreadable range was durable and may have been acknowledged, which is corruption. Without such a record, the
+ * range belongs to the last write group, which a crash interrupted: a torn tail.
  *
- * <p>Behind the end of the log lie zeros. In a file that was a segment before, these are as many as a record's header
- * has, and then its old records, whose checksums do not fit.
+ * <p>Zeros follow the end of the log. In a reused file they cover at least a record header, and are followed by old
+ * records whose checksums do not match.
  */
 final class TailRule {
 
@@ -22,9 +22,9 @@ final class TailRule {
      *
      * @param reader the segment
      * @param end where the last intact record ends
-     * @param durableTo what is surely durable
+     * @param durableTo the offset up to which the segment is known to be durable
      * @return whether there is a torn tail; if not, the log ends cleanly
-     * @throws DamagedJournalException if what lies there may have been acknowledged
+     * @throws DamagedJournalException if the unreadable range may have been acknowledged
      */
     static boolean isTorn(SegmentReader reader, long end, long durableTo) throws IOException {
         if (end < durableTo) {
@@ -44,8 +44,8 @@ final class TailRule {
                         end,
                         String.format(
                                 Locale.ROOT,
-                                "no intact record begins here, but one of a later write lies at offset %d, so what is"
-                                        + " lost in between was durable and may have been acknowledged.",
+                                "no intact record begins here, but a record of a later write is at offset %d, so the"
+                                        + " data in between was durable and may have been acknowledged.",
                                 at));
             }
         }

@@ -26,7 +26,7 @@ final class VolumeEntries {
             "desktop.ini",
             "icon\r");
 
-    /** Begins the file in which macOS keeps the attributes of another one, on a file system that has none. */
+    /** The magic number of an AppleDouble file, in which macOS stores another file's extended attributes. */
     private static final int APPLE_DOUBLE_MAGIC = 0x0005_1607;
 
     private VolumeEntries() {}

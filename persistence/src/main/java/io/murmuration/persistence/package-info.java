@@ -1,8 +1,8 @@
 /**
  * The embedded journal and snapshot store: Pekko Persistence plugins over append-only segment files.
  *
- * <p>An answer leaves only after {@code FileChannel.force}. Recovery cuts nothing but a torn tail and refuses any other
- * damage with the file and the offset. The first I/O error ends the journal for good.
+ * <p>Writes are acknowledged only after fsync. Recovery truncates only a torn tail, and reports any other corruption
+ * with its file and offset. The journal's first I/O error is final for the process.
  */
 @NullMarked
 package io.murmuration.persistence;

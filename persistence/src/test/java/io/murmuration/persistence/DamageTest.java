@@ -167,7 +167,7 @@ final class DamageTest {
             assertThatThrownBy(() -> open(lacking, 400))
                     .as("without segment %d", number)
                     .isInstanceOf(DamagedJournalException.class)
-                    .hasMessageContaining("Never put an older copy of the data folder in its place")
+                    .hasMessageContaining("Never restore an older copy of the data directory")
                     .hasCauseInstanceOf(StreamCorruptedException.class);
         }
     }
@@ -179,7 +179,7 @@ final class DamageTest {
 
         assertThatThrownBy(() -> open(disk, 400))
                 .hasMessageContaining("are missing")
-                .hasMessageContaining("missing from the folder: " + SegmentId.fileName(2))
+                .hasMessageContaining("missing from the directory: " + SegmentId.fileName(2))
                 .hasMessageContaining("Events that cannot be read: a ");
     }
 
@@ -215,7 +215,7 @@ final class DamageTest {
         disk.put(JournalFixture.JOURNAL.resolve(SegmentId.fileName(99)), disk.content(segment(1)));
 
         assertThatThrownBy(() -> open(disk, 400))
-                .hasMessageContaining("Every event of which intact records tell can be read");
+                .hasMessageContaining("All events that intact records refer to can be read");
     }
 
     @Test
@@ -223,7 +223,7 @@ final class DamageTest {
         FaultyDisk disk = severalSegments();
         segments(disk).forEach(number -> disk.remove(segment(number)));
 
-        assertThatThrownBy(() -> open(disk, 400)).hasMessageContaining("has no file any more");
+        assertThatThrownBy(() -> open(disk, 400)).hasMessageContaining("all its segments are gone");
     }
 
     @Test
@@ -316,7 +316,8 @@ final class DamageTest {
         assertThatThrownBy(() -> open(foreign, 400))
                 .hasMessageContaining("notes.txt")
                 .hasMessageContaining("move it");
-        assertThatThrownBy(() -> open(noSegment, 400)).hasMessageContaining("does not begin like a segment");
+        assertThatThrownBy(() -> open(noSegment, 400))
+                .hasMessageContaining("does not begin with a Murmuration segment header");
     }
 
     @Test
@@ -354,7 +355,7 @@ final class DamageTest {
                     .isInstanceOf(StorageException.class)
                     .hasCauseInstanceOf(DamagedJournalException.class)
                     .hasRootCauseInstanceOf(StreamCorruptedException.class);
-            assertThatThrownBy(() -> write(storage, "a", 2, "two")).hasMessageContaining("takes nothing more");
+            assertThatThrownBy(() -> write(storage, "a", 2, "two")).hasMessageContaining("accepts no more");
         }
     }
 

@@ -95,7 +95,7 @@ final class InspectedFolderTest {
                 assertThatThrownBy(() -> JournalInspection.of(folder))
                         .isInstanceOf(StorageException.class)
                         .hasMessageContaining("in use")
-                        .hasMessageContaining("Stop the other process, or copy the folder");
+                        .hasMessageContaining("Stop the other process, or copy the directory");
             }
             assertThat(lockFromAnotherProcess(folder, true)).isEqualTo("in use");
         }
@@ -162,12 +162,12 @@ final class InspectedFolderTest {
         Path unused = Files.createDirectories(parent.resolve("unused").resolve("journal"))
                 .getParent();
 
-        assertRefused(parent.resolve("missing"), "There is no folder");
-        assertRefused(file, "is a file and not a folder");
+        assertRefused(parent.resolve("missing"), "There is no directory");
+        assertRefused(file, "is a file, not a directory");
         assertRefused(empty, "is empty");
         assertRefused(foreign, "holds no journal");
-        assertRefused(folder.resolve("journal"), "name the folder around it, " + folder);
-        assertRefused(unused, "holds nothing yet");
+        assertRefused(folder.resolve("journal"), "specify its parent, " + folder);
+        assertRefused(unused, "holds no data yet");
     }
 
     private static void assertRefused(Path folder, String words) {

@@ -95,9 +95,9 @@ final class IoFailureTest {
 
             assertThat(storage.journal().failed()).isCompleted();
             assertThatThrownBy(() -> JournalFixture.write(storage, "a", 2, "two"))
-                    .hasMessageContaining("takes nothing more");
-            assertThatThrownBy(() -> JournalFixture.delete(storage, "a", 1)).hasMessageContaining("takes nothing more");
-            assertThatThrownBy(() -> JournalFixture.highest(storage, "a")).hasMessageContaining("takes nothing more");
+                    .hasMessageContaining("accepts no more");
+            assertThatThrownBy(() -> JournalFixture.delete(storage, "a", 1)).hasMessageContaining("accepts no more");
+            assertThatThrownBy(() -> JournalFixture.highest(storage, "a")).hasMessageContaining("accepts no more");
         }
     }
 

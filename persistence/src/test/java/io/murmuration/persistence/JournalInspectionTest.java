@@ -464,7 +464,7 @@ final class JournalInspectionTest {
 
         assertThat(inspect(disk).damages())
                 .singleElement()
-                .satisfies(damage -> assertThat(damage.finding()).contains("has no file any more"));
+                .satisfies(damage -> assertThat(damage.finding()).contains("all its segments are gone"));
     }
 
     @Test
@@ -494,7 +494,7 @@ final class JournalInspectionTest {
             assertThat(inspection.snapshots()).as("flipped at %d", at).noneMatch(each -> each.intact());
             assertThat(inspection.damages()).singleElement().satisfies(damage -> {
                 assertThat(damage.file()).isEqualTo(file.toString());
-                assertThat(damage.wayOut()).contains("passes over it");
+                assertThat(damage.wayOut()).contains("skips it");
             });
         }
     }
@@ -528,8 +528,8 @@ final class JournalInspectionTest {
                         folder.resolve("s@8 (copy).snapshot").toString());
         assertThat(inspection.damages())
                 .filteredOn(damage -> !damage.file().contains("copy"))
-                .allMatch(damage -> damage.finding().contains("that of s@8.snapshot")
-                        && damage.wayOut().contains("passes over it"));
+                .allMatch(damage -> damage.finding().contains("belongs in s@8.snapshot")
+                        && damage.wayOut().contains("skips it"));
         assertThat(inspection.damages())
                 .filteredOn(damage -> damage.file().contains("copy"))
                 .singleElement()
@@ -586,7 +586,7 @@ final class JournalInspectionTest {
 
         assertThatThrownBy(() -> InspectionReader.requireDataFolder(nothing, FOLDER))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("There is no folder " + FOLDER)
+                .hasMessageContaining("There is no directory " + FOLDER)
                 .hasMessageContaining("murmuration.data-dir");
     }
 }

@@ -82,7 +82,7 @@ final class MurmurationStorageTest {
         Path file = Files.writeString(parent.resolve("file"), "x");
         inSystem(
                 PluginFixture.config(file, "n1"),
-                (system, probe) -> assertRefused(system, "is a file and not a folder"));
+                (system, probe) -> assertRefused(system, "is a file, not a directory"));
         Config nameless = PluginFixture.config(folder, "n1").withoutPath("murmuration.node");
         inSystem(nameless, (system, probe) -> assertRefused(system, "murmuration.node is not set"));
         Config huge = ConfigFactory.parseString("murmuration.journal.segment-bytes = 2 GiB")
@@ -105,7 +105,7 @@ final class MurmurationStorageTest {
         inSystem(PluginFixture.config(file, "n1"), (system, probe) -> {
             system.actorOf(Account.props(probe.getRef()), "account");
 
-            assertThat(probe.expectMsgClass(String.class)).startsWith("failed").contains("is a file and not a folder");
+            assertThat(probe.expectMsgClass(String.class)).startsWith("failed").contains("is a file, not a directory");
         });
     }
 

@@ -144,7 +144,7 @@ final class RecyclingTest {
         assertThatThrownBy(() -> open(disk, SMALL))
                 .isInstanceOf(DamagedJournalException.class)
                 .hasMessageContaining("offset " + groups[0])
-                .hasMessageContaining("one of a later write lies at offset " + groups[1]);
+                .hasMessageContaining("a record of a later write is at offset " + groups[1]);
     }
 
     @Test

@@ -116,7 +116,7 @@ final class SnapshotFolderTest {
                     assertThat(log.messages())
                             .anySatisfy(message -> assertThat(message)
                                     .startsWith("WARN ")
-                                    .contains("passed over a damaged snapshot", newest.toString()));
+                                    .contains("skipped a corrupt snapshot", newest.toString()));
                 }
             }
         }
@@ -148,7 +148,7 @@ final class SnapshotFolderTest {
                     .anySatisfy(message -> assertThat(message)
                             .startsWith("WARN ")
                             .contains(
-                                    "passed over a snapshot that could not be read",
+                                    "skipped a snapshot that could not be read",
                                     fileOf(ID, 2).toString()));
 
             disk.unreadable(fileOf(ID, 2), false);
@@ -191,7 +191,7 @@ final class SnapshotFolderTest {
                     .hasSize(3)
                     .allSatisfy(message -> assertThat(message)
                             .startsWith("WARN ")
-                            .contains("it holds another snapshot than its name says, that of "));
+                            .contains("its content does not match its name, and belongs in "));
             for (SnapshotFolder each : List.of(folder, again)) {
                 assertThat(newest(each)).hasValue("2-newer");
             }
@@ -199,7 +199,7 @@ final class SnapshotFolderTest {
                     .isInstanceOf(StorageException.class)
                     .hasMessageContaining("Every snapshot of other")
                     .hasMessageContaining(
-                            "that of " + fileOf(ID, 2).getFileName().toString());
+                            "belongs in " + fileOf(ID, 2).getFileName().toString());
         }
     }
 
@@ -367,7 +367,7 @@ final class SnapshotFolderTest {
 
         assertThatThrownBy(() -> failed.save(snapshot(1, "-state"))).isInstanceOf(IOException.class);
         assertThat(failed.failed()).isCompleted();
-        assertThatThrownBy(() -> failed.save(snapshot(2, "-state"))).hasMessageContaining("takes nothing more");
+        assertThatThrownBy(() -> failed.save(snapshot(2, "-state"))).hasMessageContaining("accepts no more");
         assertThat(failing.secondForces()).isZero();
         assertThatThrownBy(() -> going.save(snapshot(1, "-state"))).isInstanceOf(IOException.class);
         going.save(snapshot(1, "-again"));

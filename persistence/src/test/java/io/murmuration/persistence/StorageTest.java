@@ -143,11 +143,11 @@ final class StorageTest {
 
     @Test
     void refusesAFileInPlaceOfTheFolder() throws Exception {
-        Path folder = Files.writeString(parent.resolve("n1"), "not a folder");
+        Path folder = Files.writeString(parent.resolve("n1"), "not a directory");
 
-        assertThatThrownBy(() -> open(folder, "n1")).hasMessageContaining("is a file and not a folder");
+        assertThatThrownBy(() -> open(folder, "n1")).hasMessageContaining("is a file, not a directory");
         assertThatThrownBy(() -> open(folder.resolve("below"), "n1"))
-                .hasMessageContaining("cannot be created because " + folder + " is not a folder");
+                .hasMessageContaining("cannot be created because " + folder + " is not a directory");
     }
 
     @Test
@@ -167,7 +167,7 @@ final class StorageTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining(parent.toString())
                 .hasMessageContaining("Read-only file system")
-                .hasMessageContaining("right to read and write");
+                .hasMessageContaining("read and write permission");
     }
 
     @Test

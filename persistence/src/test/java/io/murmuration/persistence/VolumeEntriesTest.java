@@ -84,7 +84,7 @@ final class VolumeEntriesTest {
         Files.move(folder.resolve("journal"), folder.resolve("unmounted"));
         Files.createDirectories(folder.resolve("journal").resolve("lost+found"));
 
-        assertThatThrownBy(this::open).hasMessageContaining("has no file any more");
+        assertThatThrownBy(this::open).hasMessageContaining("all its segments are gone");
     }
 
     private Storage open() {
