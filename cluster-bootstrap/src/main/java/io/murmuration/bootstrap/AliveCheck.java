@@ -11,9 +11,10 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 
 /**
- * Alive unless the journal has failed, a group has ended for good, or a quarantine requires this node to restart. In
- * the last case the stage fails, because only then does Pekko Management put a reason into its response. Never depends
- * on who leads: a restart would not help an election.
+ * The liveness check behind {@code /alive}. It passes unless the journal has failed, a group has stopped permanently,
+ * or a quarantine requires this node to restart. In the last case the stage fails, because only then does Pekko
+ * Management include the reason in its response. The check never depends on leadership, since a restart does not help
+ * an election.
  *
  * @since 0.1.0
  */
@@ -21,7 +22,7 @@ public final class AliveCheck implements Supplier<CompletionStage<Boolean>> {
     private final ActorSystem system;
 
     /**
-     * Made by Pekko Management.
+     * Creates the check. Called by Pekko Management.
      *
      * @param system the node's ActorSystem
      */

@@ -10,7 +10,7 @@ import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Map;
 
-/** Names the faults of an application's build that would otherwise appear as obscure errors of Pekko. */
+/** Reports mistakes in an application's build that would otherwise surface as obscure Pekko errors. */
 final class ClassPathCheck {
     /** For each library that a node needs, a key that only its {@code reference.conf} defines. */
     private static final Map<String, String> KEYS = Map.of(
@@ -58,7 +58,7 @@ final class ClassPathCheck {
     }
 
     /**
-     * The remedy for a failure to create the ActorSystem that mixed library versions have caused.
+     * Returns the remedy if mismatched library versions prevented the creation of the ActorSystem.
      *
      * @param failure the failure's message
      * @return text to append to the message; empty if the failure has another cause

@@ -32,10 +32,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Removes dead client nodes from the Pekko cluster, as {@link ClientRemovalPolicy} decides. While any member is
- * unreachable the cluster removes no other, so it does not readmit a restarted node.
+ * unreachable, the cluster removes no other member, so it cannot readmit a restarted node.
  *
- * <p>Every node runs one. On a node that has never had a replica and has a client, or no storage, it keeps a child
- * whose existence says so. On all other nodes it probes each member for that child.
+ * <p>Every node runs this actor. On a client node, which has never had a replica and has either a group client or no
+ * storage, it keeps a child actor as a marker. On all other nodes it probes each member for that marker.
  */
 final class ClientReaper extends AbstractActorWithTimers {
     /** Marks a node without storage, which may die before it has answered a probe. */
@@ -175,7 +175,7 @@ final class ClientReaper extends AbstractActorWithTimers {
         }
     }
 
-    /** A member of a group looks like a client until it has started its replica. */
+    /** Collects the members of this node's groups. A member looks like a client until it has started its replica. */
     private void checkMembers(Murmuration murmuration) {
         Set<String> members = ConcurrentHashMap.newKeySet();
         members.addAll(config.getStringList("murmuration.members"));
@@ -200,8 +200,8 @@ final class ClientReaper extends AbstractActorWithTimers {
                 Objects.requireNonNull(policy).isMember(id(member));
             } else if (due.contains(id(member))) {
                 LOG.info(
-                        "[{}] node removes an unreachable client from the Pekko cluster "
-                                + "(silent for longer than {}) at={}",
+                        "[{}] removing an unreachable client from the Pekko cluster (unreachable for longer than {})"
+                                + " at={}",
                         config.getString("murmuration.node"),
                         TIMEOUT,
                         member.address());

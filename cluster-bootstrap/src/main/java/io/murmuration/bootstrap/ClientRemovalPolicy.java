@@ -8,27 +8,27 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides which client nodes have been silent for long enough to be removed from the Pekko cluster. Mutable, for one
- * thread; time is counted in ticks, so a pause of this process condemns no client.
+ * Decides which client nodes have been unreachable long enough to be removed from the Pekko cluster. Time is counted in
+ * ticks, so a pause of this process does not count against a client. Not thread-safe.
  *
- * <p>Silence counts only while this node hears a majority of the nodes that are not clients. A node that is cut off
- * itself would otherwise mark every client as down, and its gossip would stop them all once the partition heals.
+ * <p>Time counts only while this node reaches a majority of the nodes that are not clients. Otherwise a partitioned
+ * node would mark every client as down, and its gossip would stop them all once the partition heals.
  */
 final class ClientRemovalPolicy {
-    /** A node counts as heard for this long after an answer. */
+    /** A node counts as reachable for this many ticks after it answers a probe. */
     private static final int HEARD_TICKS = 3;
 
     /**
      * Another member of the Pekko cluster.
      *
-     * @param id names this incarnation of it
+     * @param id identifies this incarnation of the member
      * @param clientRole whether it has {@link ClientReaper#ROLE}
-     * @param unreachable whether Pekko's failure detector says so
+     * @param unreachable whether Pekko's failure detector considers it unreachable
      */
     record Node(String id, boolean clientRole, boolean unreachable) {}
 
     private static final class History {
-        /** Its last answer overrides its role. */
+        /** Whether the node is a client. Its latest answer overrides its role. */
         private boolean client;
 
         private long ticksSinceAnswer = HEARD_TICKS;
@@ -46,7 +46,7 @@ final class ClientRemovalPolicy {
         this.timeoutTicks = timeoutTicks;
     }
 
-    /** A node has answered a probe, and said whether it is only a client. */
+    /** Records a node's answer to a probe, which tells whether it is only a client. */
     void answered(String id, boolean client) {
         History history = histories.get(id);
         if (history != null) {
@@ -56,7 +56,7 @@ final class ClientRemovalPolicy {
         }
     }
 
-    /** A group lists the node, so it is no client whatever it has said. */
+    /** Records that a group lists the node, so it is not a client, whatever it answered. */
     void isMember(String id) {
         histories.computeIfPresent(id, (key, history) -> new History(false));
     }

@@ -7,17 +7,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A JVM that runs a node ends within 10 s of SIGTERM, whatever hangs: each phase of an orderly end is bounded, but not
- * their sum, and an application may add tasks of its own. What is durable stays so.
+ * Makes a node's JVM exit within 10 s of SIGTERM, even if the shutdown hangs. Each phase of a graceful shutdown has a
+ * timeout, but their sum does not, and an application may add its own tasks. Durable data is unaffected.
  */
 final class ExitDeadline {
     static final Duration LIMIT = Duration.ofMillis(9_500);
 
-    /** The exit code of a process that SIGTERM has ended. */
+    /** The exit code of a process terminated by SIGTERM. */
     private static final int TERMINATED = 143;
 
-    /** How long the log may take for the last words. */
-    private static final long WORDS_MILLIS = 200;
+    /** How long to wait for the final log message. */
+    private static final long LOG_MILLIS_MAX = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(ExitDeadline.class);
     private static final AtomicBoolean INSTALLED = new AtomicBoolean();
@@ -32,34 +32,35 @@ final class ExitDeadline {
     }
 
     private static void begin() {
-        Thread watchdog = new Thread(ExitDeadline::endLate, "murmuration-exit-watchdog");
-        // The JVM waits for its hooks and not for this thread, so an end in order is not delayed.
+        Thread watchdog = new Thread(ExitDeadline::haltAtDeadline, "murmuration-exit-watchdog");
+        // The JVM waits for its hooks but not for this thread, so a graceful shutdown is not delayed.
         watchdog.setDaemon(true);
         watchdog.start();
     }
 
-    private static void endLate() {
+    private static void haltAtDeadline() {
         long end = System.nanoTime() + LIMIT.toNanos();
         for (long left = LIMIT.toNanos(); left > 0; left = end - System.nanoTime()) {
             LockSupport.parkNanos(left);
         }
         halt(
                 TERMINATED,
-                () -> LOG.warn("The orderly end of this process has taken {} ms; it ends now.", LIMIT.toMillis()));
+                () -> LOG.warn(
+                        "The graceful shutdown did not finish within {} ms; halting the JVM.", LIMIT.toMillis()));
     }
 
     /**
-     * Ends the JVM at once, and in any case: the log's output may block, as a pipe does whose reader stands still.
+     * Halts the JVM, even if logging blocks, as it does on a pipe whose reader has stalled.
      *
      * @param code the exit code
-     * @param lastWords logs why
+     * @param logReason logs the reason
      */
-    static void halt(int code, Runnable lastWords) {
+    static void halt(int code, Runnable logReason) {
         try {
-            Thread speaker = new Thread(lastWords, "murmuration-last-words");
-            speaker.setDaemon(true);
-            speaker.start();
-            speaker.join(WORDS_MILLIS);
+            Thread logging = new Thread(logReason, "murmuration-last-words");
+            logging.setDaemon(true);
+            logging.start();
+            logging.join(LOG_MILLIS_MAX);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -26,28 +26,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node as a process: an ActorSystem named {@code murmuration} whose storage is open, which joins its cluster, serves
- * its health, and leaves in order on SIGTERM, within 10 s also when another node is unreachable. It serves its groups
- * whether or not it could join. Once its journal has failed, nothing that it says could be trusted any more: it ends
- * the JVM with exit code 3. Thread-safe.
+ * Runs a node as a process. It creates an ActorSystem named {@code murmuration}, opens the storage, joins the Pekko
+ * cluster and serves health checks. On SIGTERM it shuts down gracefully within 10 s, even if another node is
+ * unreachable. It serves its groups whether or not it could join the cluster. If the journal fails, the node no longer
+ * knows what is durable, so it halts the JVM with exit code 3. Thread-safe.
  *
- * <p>With {@code pekko.jvm-shutdown-hooks = off} the node installs no shutdown hook and no deadline for the exit: the
- * application, for example a Spring context, finishes its requests and then calls {@link #close}.
+ * <p>With {@code pekko.jvm-shutdown-hooks = off} the node installs no shutdown hook and no exit deadline. The
+ * application, for example a Spring context, then finishes its requests and calls {@link #close}.
  *
  * @since 0.1.0
  */
 public final class MurmurationNode implements AutoCloseable {
-    /** The exit code of a process that could not start, or whose ActorSystem ended by itself. */
+    /** The exit code when the node could not start, or its ActorSystem terminated unexpectedly. */
     public static final int FAILED = 1;
 
-    /** The exit code of a process whose journal has failed: start it again. */
+    /** The exit code when the journal has failed. Restart the process. */
     public static final int JOURNAL_FAILED = 3;
 
     /** The name of the ActorSystem, part of every node's address. */
     static final String SYSTEM = "murmuration";
 
     private static final Logger LOG = LoggerFactory.getLogger(MurmurationNode.class);
-    /** How long a node that could not start may take to let go of its ports and its folder. */
+    /** How long to wait for a node that could not start to release its ports and its data directory. */
     private static final long ABANDON_SECONDS = 10;
 
     private final ActorSystem<SpawnProtocol.Command> system;
@@ -58,11 +58,11 @@ public final class MurmurationNode implements AutoCloseable {
     }
 
     /**
-     * The whole main method of a node: loads its configuration, starts it, and hands it to the application. If it
-     * cannot start, one sentence goes to the standard error and the JVM exits with code 1.
+     * Serves as a node's main method: loads the configuration, starts the node and passes it to the application. If the
+     * node cannot start, prints the reason to standard error and exits the JVM with code 1.
      *
-     * @param options the process's options, see {@link NodeConfig#load}
-     * @param application starts groups and servers on the node; what it throws ends the JVM likewise
+     * @param options the command-line options, see {@link NodeConfig#load}
+     * @param application starts groups and servers on the node; if it throws, the JVM also exits with code 1
      */
     public static void run(String[] options, Consumer<MurmurationNode> application) {
         try {
@@ -71,19 +71,20 @@ public final class MurmurationNode implements AutoCloseable {
             System.err.println(refused.getMessage());
             Runtime.getRuntime().exit(FAILED);
         } catch (RuntimeException | Error failure) {
-            LOG.error("The application on this node cannot start; the process ends.", failure);
+            LOG.error("The application on this node cannot start; exiting.", failure);
             System.err.println("The application on this node cannot start: " + sentence(failure));
             Runtime.getRuntime().exit(FAILED);
         }
     }
 
     /**
-     * Starts a node. Blocks until the data folder is open and the journal is read, not until a cluster has formed.
+     * Starts a node. Blocks until the data directory is open and the journal is recovered, but does not wait for a
+     * cluster to form.
      *
      * @param config the complete configuration, see {@link NodeConfig#load}
      * @return the running node
-     * @throws NodeStartException if it cannot start: a port in use, a folder that cannot be used, a setting that does
-     *     not fit; the message is one sentence for the operator, and nothing is left behind
+     * @throws NodeStartException if the node cannot start, for example because of a port in use, an unusable data
+     *     directory or an invalid setting. The message is meant for the operator, and all resources are released.
      */
     public static MurmurationNode start(Config config) {
         boolean management;
@@ -93,10 +94,10 @@ public final class MurmurationNode implements AutoCloseable {
             GroupSettings settings = GroupSettings.from(config);
             management = config.getBoolean("murmuration.bootstrap.management");
             clientTimeout = ClientReaper.timeout(config);
-            LOG.info("[{}] node starts members={}", settings.node(), settings.founders());
+            LOG.info("[{}] starting node members={}", settings.node(), settings.founders());
             NodeConfig.unknownKeys(config)
                     .forEach(key -> LOG.warn(
-                            "[{}] {} is no setting and has no effect; look for its name in reference.conf",
+                            "[{}] {} is not a known setting and has no effect; check its name against reference.conf",
                             settings.node(),
                             key));
             Ports.requireFree(config, management);
@@ -120,13 +121,13 @@ public final class MurmurationNode implements AutoCloseable {
         if (node.system.classicSystem().settings().JvmShutdownHooks()) {
             ExitDeadline.install();
         }
-        node.endWithItsSystem();
+        node.exitWhenSystemTerminates();
         return node;
     }
 
     /**
-     * The ActorSystem, for actors and servers of the application. To end it, {@link #stop} the node: if it terminates
-     * in any other way, the JVM exits.
+     * Returns the ActorSystem, for the application's actors and servers. To terminate it, call {@link #stop}. If it
+     * terminates in any other way, the JVM exits.
      *
      * @return the running system
      */
@@ -160,7 +161,7 @@ public final class MurmurationNode implements AutoCloseable {
     }
 
     /**
-     * The way to a group that runs on other nodes. A node that only has clients needs no folder:
+     * Returns a client for a group that runs on other nodes. A node that only has clients needs no data directory: set
      * {@code murmuration.bootstrap.storage = off}.
      *
      * @param group the group's name
@@ -168,7 +169,7 @@ public final class MurmurationNode implements AutoCloseable {
      * @param queries the sealed interface of all its queries
      * @return the client
      * @throws IllegalArgumentException if the types cannot be encoded
-     * @throws IllegalStateException if this node has a client of that group for other types
+     * @throws IllegalStateException if this node already has a client of that group with different types
      * @see Murmuration#client(String, Class, Class)
      */
     public GroupClient client(String group, Class<?> commands, Class<?> queries) {
@@ -176,10 +177,10 @@ public final class MurmurationNode implements AutoCloseable {
     }
 
     /**
-     * Ends the node in order, as SIGTERM does: groups stop, writes in flight are settled, the cluster is left. The JVM
-     * goes on.
+     * Shuts the node down gracefully, as SIGTERM does: stops the groups, finishes the writes in flight and leaves the
+     * cluster. The JVM keeps running.
      *
-     * @return completed when the ActorSystem has ended
+     * @return a stage that completes when the ActorSystem has terminated
      */
     public CompletionStage<Done> stop() {
         stopping = true;
@@ -189,8 +190,8 @@ public final class MurmurationNode implements AutoCloseable {
     }
 
     /**
-     * Does what {@link #stop} does, and blocks until the ActorSystem has terminated. Do not call it from an actor or a
-     * callback of this node.
+     * Calls {@link #stop} and blocks until the ActorSystem has terminated. Do not call it from an actor or a callback
+     * of this node.
      */
     @Override
     public void close() {
@@ -214,21 +215,18 @@ public final class MurmurationNode implements AutoCloseable {
         }
         MurmurationStorage storage = MurmurationStorage.get(system);
         storage.open();
-        // Not an orderly shutdown: a node that no longer knows what is durable must not answer anything.
+        // No graceful shutdown: a node that no longer knows what is durable must not answer anything.
         storage.failed()
                 .whenComplete((cause, none) -> ExitDeadline.halt(
                         JOURNAL_FAILED,
                         () -> LOG.error(
-                                "The journal of this node has failed ({}); the process ends with exit code {} and must"
-                                        + " be started again.",
+                                "The journal of this node has failed ({}); exiting with code {}. Restart the process.",
                                 cause.getMessage(),
                                 JOURNAL_FAILED)));
     }
 
-    /**
-     * Remoting that has failed for good terminates the ActorSystem; a JVM that lived on would be a node in name only.
-     */
-    private void endWithItsSystem() {
+    /** Exits the JVM if the ActorSystem terminates unexpectedly, as it does when remoting fails permanently. */
+    private void exitWhenSystemTerminates() {
         system.getWhenTerminated().whenComplete((done, failure) -> {
             CoordinatedShutdown.Reason reason =
                     CoordinatedShutdown.get(system).getShutdownReason().orElse(null);
@@ -240,25 +238,23 @@ public final class MurmurationNode implements AutoCloseable {
                                     + " on the members.",
                             ClientReaper.TIMEOUT);
                 }
-                LOG.error(
-                        "The ActorSystem of this node has ended by itself; the process ends with exit code {}.",
-                        FAILED);
+                LOG.error("The ActorSystem of this node terminated unexpectedly; exiting with code {}.", FAILED);
                 Runtime.getRuntime().exit(FAILED);
             }
         });
     }
 
-    /** Waits, so that whoever tries again finds the ports and the folder free. */
+    /** Terminates the ActorSystem and waits for it, so that a retry finds the ports and the data directory free. */
     private void abandon() {
         stopping = true;
         system.terminate();
         try {
             Done done = system.getWhenTerminated().toCompletableFuture().get(ABANDON_SECONDS, TimeUnit.SECONDS);
-            LOG.debug("The ActorSystem of the node that could not start has ended ({}).", done);
+            LOG.debug("The ActorSystem terminated after a failed start ({}).", done);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("The ActorSystem of the node that could not start does not end ({}).", e.toString());
+            LOG.warn("The ActorSystem did not terminate after a failed start ({}).", e.toString());
         }
     }
 

@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configuration of a node, in layers. What stands first wins:
+ * Loads a node's configuration from these sources, in order of precedence:
  *
  * <ol>
- *   <li>options of the process;
+ *   <li>command-line options;
  *   <li>system properties;
  *   <li>the application's {@code application.conf};
  *   <li>the environment: {@code MURMURATION_NODE}, {@code MURMURATION_MEMBERS}, {@code MURMURATION_ADDRESSES},
@@ -34,9 +34,10 @@ import org.slf4j.LoggerFactory;
  *   <li>the libraries' {@code reference.conf}.
  * </ol>
  *
- * <p>Where this node listens and its role in the cluster follow from {@code murmuration.node} and
- * {@code murmuration.addresses}; so do the cluster's seed nodes and the address of Pekko Management, unless one of the
- * first four says otherwise. A warning is logged for each environment variable that {@code application.conf} overrides.
+ * <p>The node's listen address and cluster role are derived from {@code murmuration.node} and
+ * {@code murmuration.addresses}. So are the cluster's seed nodes and the address of Pekko Management, unless one of the
+ * first four sources sets them. A warning is logged for each environment variable that {@code application.conf}
+ * overrides.
  *
  * @since 0.1.0
  */
@@ -54,10 +55,10 @@ public final class NodeConfig {
             "--addresses", ADDRESSES,
             "--data-dir", "murmuration.data-dir"));
 
-    /** Part of file names, actor paths, roles and HOCON keys. */
+    /** A valid node name. Names are used in file names, actor paths, roles and HOCON keys. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
-    /** Begins like a list of HOCON and is none. */
+    /** A bracketed IPv6 address, which must not be parsed as a HOCON list. */
     private static final Pattern IPV6 = Pattern.compile("\\[[\\p{XDigit}.]*:[\\p{XDigit}:.]*](:\\d+)?");
 
     private NodeConfig() {}
@@ -67,9 +68,10 @@ public final class NodeConfig {
      *
      * @param options {@code --node n1}, {@code --members n1,n2,n3}, {@code --addresses n1=host:port,n2=host:port},
      *     {@code --data-dir DIR}, {@code --bootstrap} (for {@code murmuration.found = once}), and {@code -Dkey=value}
-     *     for any other key; what stands later wins
+     *     for any other key; later options override earlier ones
      * @return the complete configuration
-     * @throws NodeStartException if an option is unknown, or a value is missing or does not fit, with what to do
+     * @throws NodeStartException if an option is unknown, or a value is missing or invalid; the message gives the
+     *     remedy
      */
     public static Config load(String... options) {
         return load(System.getenv(), options);
@@ -79,10 +81,10 @@ public final class NodeConfig {
         ConfigFactory.invalidateCaches();
         try {
             ClassPathCheck.requireUsable();
-            Config explicit = fromOptions(options)
-                    .withFallback(spelledOut(ConfigFactory.defaultOverrides(), "system properties"));
+            Config explicit =
+                    fromOptions(options).withFallback(expanded(ConfigFactory.defaultOverrides(), "system properties"));
             Config variables = fromEnvironment(environment);
-            Config own = explicit.withFallback(spelledOut(ConfigFactory.defaultApplication(), "application.conf"))
+            Config own = explicit.withFallback(expanded(ConfigFactory.defaultApplication(), "application.conf"))
                     .withFallback(variables);
             Config defaults = ConfigFactory.parseResources("murmuration-node.conf")
                     .withFallback(ConfigFactory.defaultReferenceUnresolved());
@@ -105,8 +107,8 @@ public final class NodeConfig {
     }
 
     /**
-     * The keys below {@code murmuration} that no library on the class path knows. They have no effect, and most are
-     * misspelled: a node that writes into another folder than it was told starts without an error.
+     * Finds the keys under {@code murmuration} that no library on the class path defines. They have no effect, and most
+     * are typos: a node with a misspelled {@code data-dir} would silently use another directory.
      *
      * @param all the complete configuration
      * @return their paths, sorted
@@ -121,7 +123,7 @@ public final class NodeConfig {
                 .toList();
     }
 
-    /** Operators expect the environment to win over a file in the jar, and would not notice that it does not. */
+    /** Operators expect the environment to override a file in the jar, and would not notice that it does not. */
     private static void warnOfOverriddenVariables(Config variables, Config explicit, Config all) {
         KEYS.forEach((option, key) -> {
             for (Map.Entry<String, ConfigValue> set :
@@ -151,15 +153,15 @@ public final class NodeConfig {
         return "MURMURATION_" + option.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
-    /** A node without replicas founds nothing: where no member is named its own name stands, as for any client. */
+    /** Defaults the members of a node without storage to its own name, as for any client. It bootstraps no group. */
     private static Config alone(Config all) {
-        boolean founds = all.getBoolean("murmuration.bootstrap.storage");
-        return founds || !all.getStringList(MEMBERS).isEmpty()
+        boolean hasStorage = all.getBoolean("murmuration.bootstrap.storage");
+        return hasStorage || !all.getStringList(MEMBERS).isEmpty()
                 ? ConfigFactory.empty()
                 : single(MEMBERS, List.of(all.getString(NODE)), "the node itself");
     }
 
-    /** What must hold whatever else is said: the node is where the others look for it. */
+    /** Returns derived settings that override all sources, so that the node listens where the others expect it. */
     private static Config hard(GroupSettings settings, Map<String, String> addresses, Config all) {
         List<String> roles = new ArrayList<>(all.getStringList(ROLES));
         roles.add("murmuration-node-" + settings.node());
@@ -169,14 +171,14 @@ public final class NodeConfig {
         }
         String address = addresses.get(settings.node());
         if (address == null) {
-            throw new IllegalArgumentException(ADDRESSES + " names " + addresses.keySet() + ", but not this node, \""
+            throw new IllegalArgumentException(ADDRESSES + " lists " + addresses.keySet() + ", but not this node, \""
                     + settings.node() + "\"; add its host:port, or correct " + NODE + ".");
         }
         return hard.withFallback(single("pekko.remote.artery.canonical.hostname", host(address), DERIVED))
                 .withFallback(single("pekko.remote.artery.canonical.port", port(address), DERIVED));
     }
 
-    /** What follows unless the application says otherwise. */
+    /** Returns derived settings that the application may override. */
     private static Config soft(String node, List<String> members, Map<String, String> addresses) {
         List<String> seeds = new ArrayList<>();
         for (String member : members) {
@@ -198,7 +200,7 @@ public final class NodeConfig {
         for (String name : names) {
             if (!NAME.matcher(name).matches()) {
                 throw new IllegalArgumentException("The node name \"" + name
-                        + "\" is not usable; take 1 to 64 letters, digits, hyphens and underscores.");
+                        + "\" is invalid; use 1 to 64 letters, digits, hyphens and underscores.");
             }
         }
     }
@@ -217,8 +219,8 @@ public final class NodeConfig {
             }
             if (!isHost(address)) {
                 throw new IllegalArgumentException("The address of " + node + " is \"" + address
-                        + "\", and no host that is named so can be reached; a name has letters, digits, hyphens and"
-                        + " dots, and no underscores.");
+                        + "\", which has an invalid host name; use only letters, digits, hyphens and dots, and no"
+                        + " underscores.");
             }
             String other = nodes.put(address, node);
             if (other != null) {
@@ -230,7 +232,7 @@ public final class NodeConfig {
         return addresses;
     }
 
-    /** Pekko's addresses are URIs, and it fails without a word at a host that these do not know. */
+    /** Pekko addresses are URIs, and Pekko fails silently on a host that is not valid in a URI. */
     private static boolean isHost(String address) {
         try {
             return new URI("pekko://" + MurmurationNode.SYSTEM + "@" + address).getHost() != null;
@@ -259,7 +261,7 @@ public final class NodeConfig {
                 config = value(option.substring(2, equals), option.substring(equals + 1), option.substring(0, equals))
                         .withFallback(config);
             } else if (key == null) {
-                throw new IllegalArgumentException("The option \"" + option + "\" is unknown; there are "
+                throw new IllegalArgumentException("The option \"" + option + "\" is unknown; the options are "
                         + String.join(", ", KEYS.keySet()) + ", --bootstrap and -Dkey=value.");
             } else if (i + 1 == options.length) {
                 throw new IllegalArgumentException("The option " + option + " needs a value.");
@@ -283,8 +285,8 @@ public final class NodeConfig {
         return config;
     }
 
-    /** Members and addresses may be said in one string too, as a system property must. */
-    private static Config spelledOut(Config layer, String source) {
+    /** Expands members and addresses that are given as one string, as they must be in a system property. */
+    private static Config expanded(Config layer, String source) {
         Config config = layer;
         for (String key : List.of(MEMBERS, ADDRESSES)) {
             if (layer.isResolved() && layer.hasPath(key) && layer.getValue(key).valueType() == ConfigValueType.STRING) {
@@ -295,7 +297,7 @@ public final class NodeConfig {
     }
 
     private static Config value(String key, String value, String source) {
-        // Anything else stays the string that it is: "//" in a path would begin a comment in HOCON.
+        // Other values are not parsed as HOCON, where "//" in a path would begin a comment.
         if ((value.startsWith("[") || value.startsWith("{"))
                 && !IPV6.matcher(value).matches()) {
             return ConfigFactory.parseString(key + " = " + value);
@@ -313,7 +315,7 @@ public final class NodeConfig {
             int equals = pair.indexOf('=');
             if (equals <= 0) {
                 throw new IllegalArgumentException(source + " has \"" + pair
-                        + "\"; it must be name=host:port, several of them separated by commas.");
+                        + "\"; it must be name=host:port, or a comma-separated list of such pairs.");
             }
             String key = ConfigUtil.joinPath("murmuration", "addresses", pair.substring(0, equals));
             config = single(key, pair.substring(equals + 1), source).withFallback(config);

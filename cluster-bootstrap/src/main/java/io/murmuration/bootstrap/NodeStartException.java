@@ -1,7 +1,7 @@
 package io.murmuration.bootstrap;
 
 /**
- * A node could not start. The message is one sentence for the operator: print it and exit with code 1.
+ * Thrown when a node cannot start. The message is meant for the operator: print it and exit with code 1.
  *
  * @since 0.1.0
  */
@@ -9,10 +9,10 @@ public final class NodeStartException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Says what is in the way.
+     * Creates the exception.
      *
-     * @param message one sentence with the way out
-     * @param cause what was thrown
+     * @param message the problem and its remedy
+     * @param cause the underlying failure
      */
     public NodeStartException(String message, Throwable cause) {
         super(message, cause);

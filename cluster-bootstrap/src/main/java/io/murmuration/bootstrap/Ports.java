@@ -7,13 +7,13 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
 /**
- * Whether the node can listen where it must, asked before anything starts: Pekko's own failure comes late, with several
- * pages of logs. A port that is taken between this and the real start is still refused there.
+ * Checks that the node's ports are free before anything starts, because Pekko's own failure comes late and fills
+ * several pages of logs. A port that is taken after this check still fails the start.
  */
 final class Ports {
     private Ports() {}
 
-    /** Refuses to start if remoting's port, or that of Pekko Management, cannot be listened on. */
+    /** Throws if the remoting port or the Pekko Management port cannot be bound. */
     static void requireFree(Config config, boolean management) {
         Config artery = config.getConfig("pekko.remote.artery");
         requireFree(
@@ -32,7 +32,7 @@ final class Ports {
     }
 
     private static void requireFree(String host, int port, String key, String bindKey) {
-        // 0 takes any port; <...> is Pekko's way to say: whatever address this machine has.
+        // Port 0 means any free port, and a host in angle brackets makes Pekko look up this machine's address.
         if (port == 0 || host.startsWith("<")) {
             return;
         }
@@ -42,9 +42,9 @@ final class Ports {
         } catch (IOException taken) {
             throw new NodeStartException(
                     "The node cannot listen on " + host + ":" + port + " (" + taken.getMessage()
-                            + "); end the process that uses it, or change " + key
-                            + "; if others reach this machine by an address that it does not have itself, name one that"
-                            + " it has in " + bindKey + ".",
+                            + "); stop the process that uses it, or change " + key
+                            + "; if other nodes reach this machine at an address that is not local to it, as with"
+                            + " NAT, set a local address in " + bindKey + ".",
                     taken);
         }
     }
@@ -57,7 +57,7 @@ final class Ports {
         String key = config.getString(bind).isEmpty() ? canonical : bind;
         int port = config.getInt(key);
         if (port < 0 || port > 65_535) {
-            throw new IllegalArgumentException(key + " is " + port + "; a port lies between 0 and 65535.");
+            throw new IllegalArgumentException(key + " is " + port + "; a port must be between 0 and 65535.");
         }
         return port;
     }

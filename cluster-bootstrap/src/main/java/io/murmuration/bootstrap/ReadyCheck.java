@@ -11,9 +11,10 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 
 /**
- * Ready while every group that runs on this node knows a leader, and nothing is wrong with this node's part in it. A
- * node with a folder is not ready before it has a replica or a client: it is asked as soon as the journal is read, when
- * the application may still be starting. Nor is a node ready that must restart, see {@link AliveCheck}.
+ * The readiness check behind {@code /ready}. It passes while every replica on this node knows a leader and reports no
+ * problem. A node with storage is not ready until it has a replica or a client, because the check is served as soon as
+ * the journal is recovered, when the application may still be starting. A node that must restart is not ready either;
+ * see {@link AliveCheck}.
  *
  * @since 0.1.0
  */
@@ -21,7 +22,7 @@ public final class ReadyCheck implements Supplier<CompletionStage<Boolean>> {
     private final ActorSystem system;
 
     /**
-     * Made by Pekko Management.
+     * Creates the check. Called by Pekko Management.
      *
      * @param system the node's ActorSystem
      */
@@ -40,13 +41,13 @@ public final class ReadyCheck implements Supplier<CompletionStage<Boolean>> {
                 murmuration.hasGroups() || !system.settings().config().getBoolean("murmuration.bootstrap.storage");
         CompletionStage<Boolean> all = CompletableFuture.completedFuture(begun);
         for (Replica<?> replica : murmuration.replicas()) {
-            all = all.thenCombine(replica.status(), (ready, status) -> ready && isWell(status));
+            all = all.thenCombine(replica.status(), (ready, status) -> ready && isHealthy(status));
         }
         return all;
     }
 
-    /** Whoever restarts nodes one by one goes on when this one is ready: by then it must count. */
-    private static boolean isWell(Status status) {
+    /** A rolling restart moves on once this node is ready, so by then it must count toward the quorum. */
+    private static boolean isHealthy(Status status) {
         return status.leader() != null && status.why() == null;
     }
 }

@@ -1,6 +1,6 @@
 /**
- * A node as a process: its configuration from files, environment and options, its start, its health and its orderly
- * end.
+ * Runs a node as a process: configuration from files, environment and command line, startup, health checks and graceful
+ * shutdown.
  */
 @NullMarked
 package io.murmuration.bootstrap;

@@ -24,16 +24,14 @@ import scala.concurrent.Await;
 import scala.concurrent.duration.Duration;
 
 /**
- * Decodes users' commands by the Pekko serialization that their {@code application.conf} on the class path sets up, in
- * an ActorSystem that does nothing else. What cannot be decoded here is no error.
+ * Decodes commands for display, using the Pekko serialization that the {@code application.conf} on the class path
+ * configures. It runs an ActorSystem only for that purpose. A command that cannot be decoded is not an error.
  */
 final class CommandReader implements AutoCloseable {
     private static final int HEX_BYTES_MAX = 64;
     private static final int TEXT_CHARACTERS_MAX = 500;
 
-    /**
-     * It only serializes: no remoting, no cluster, no extension, no log, and no thread that keeps the process alive.
-     */
+    /** Serialization only: no remoting, cluster, extensions, logging or non-daemon threads. */
     private static final String QUIET = """
             pekko {
               actor.provider = local
@@ -56,10 +54,10 @@ final class CommandReader implements AutoCloseable {
     private final CBORMapper cbor = new CBORMapper();
 
     /**
-     * A command as it can be shown.
+     * A command prepared for display.
      *
-     * @param text what its class says of it, or null if it cannot be decoded here
-     * @param json its components, or null if its serializer does not go by Jackson
+     * @param text the result of its {@code toString()}, or null if it cannot be decoded
+     * @param json its fields, or null if its serializer does not use Jackson
      * @param why why it cannot be decoded, or null
      */
     record Shown(
@@ -72,14 +70,14 @@ final class CommandReader implements AutoCloseable {
         this.forms = forms;
     }
 
-    /** Starts serialization; with what the libraries say alone, and a note, if the application's own cannot be used. */
+    /** Starts serialization. If the application's configuration is unusable, prints a note and uses the defaults. */
     static CommandReader open(PrintWriter notes) {
         try {
             return started(ConfigFactory.load());
         } catch (Exception | LinkageError e) {
-            // Scala throws what it does not declare: a class that is missing, for example.
-            notes.println("The application's configuration cannot be used here (" + e.getMessage()
-                    + "), so commands of its own serializers are shown as bytes.");
+            // Scala throws checked exceptions without declaring them, for example for a missing class.
+            notes.println("The application's configuration cannot be loaded (" + e.getMessage()
+                    + "), so commands that need its serializers are shown as bytes.");
             return started(ConfigFactory.defaultReference());
         }
     }
@@ -108,7 +106,7 @@ final class CommandReader implements AutoCloseable {
         }
     }
 
-    /** The bytes, as many of them as fit into a line. */
+    /** Formats as many bytes as fit on a line in hexadecimal. */
     static String hex(byte[] bytes) {
         int shown = Math.min(HEX_BYTES_MAX, bytes.length);
         String more = bytes.length > shown ? "... (" + bytes.length + " bytes)" : "";
@@ -130,7 +128,7 @@ final class CommandReader implements AutoCloseable {
         }
     }
 
-    /** By the mapper that has read it. */
+    /** Converts a decoded command to JSON with the Jackson mapper that read it; null for other serializers. */
     private @Nullable JsonNode tree(Encoded command, Object decoded) {
         Option<Serializer> serializer =
                 SerializationExtension.get(system).serializerByIdentity().get(command.serializer());
@@ -157,7 +155,7 @@ final class CommandReader implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (TimeoutException e) {
-            // Its threads are daemons, and keep nobody.
+            // Its threads are daemons, so they do not keep the JVM alive.
         }
     }
 }

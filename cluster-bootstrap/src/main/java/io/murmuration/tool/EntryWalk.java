@@ -8,8 +8,8 @@ import io.murmuration.core.model.StoreRecord.EntriesAppended;
 import io.murmuration.persistence.JournalInspection.Event;
 
 /**
- * Goes through the records of a replica and hands on the entries that are asked for. Only one record is in memory at a
- * time. Mutable.
+ * Iterates over a replica's records and passes the requested entries to a sink. Only one record is in memory at a time.
+ * Not thread-safe.
  */
 final class EntryWalk {
     private final ReplicaFacts replica;
@@ -20,28 +20,28 @@ final class EntryWalk {
     private long appended;
     private long shown;
 
-    /** Whether an entry counts. */
+    /** Whether an entry is still part of the log. */
     enum Standing {
         /** It is part of the log. */
         IN_THE_LOG,
-        /** A later leader has replaced it. */
+        /** A later leader has overwritten it. */
         REPLACED,
-        /** A snapshot includes it. */
+        /** It was compacted: a snapshot covers it. */
         DROPPED
     }
 
-    /** Prints what is found. */
+    /** Prints entries and records. */
     interface Sink {
-        /** An entry. */
+        /** Prints an entry. */
         void entry(Entry entry, Standing standing);
 
-        /** A record that holds no entry; {@code timeMillis} is 0 if nobody said when it was written. */
+        /** Prints a record without entries; {@code timeMillis} is 0 if the record has no timestamp. */
         void record(long sequenceNr, long timeMillis, StoreRecord record);
 
-        /** From this index on the log is replaced by the entries that follow. */
+        /** Reports that the following entries replace the log from this index on. */
         void truncated(long sequenceNr, long index);
 
-        /** A record that cannot be read. */
+        /** Reports a record that cannot be read. */
         void unreadable(long sequenceNr, String why);
     }
 
@@ -87,7 +87,7 @@ final class EntryWalk {
         }
     }
 
-    /** An entry of the same index and term is the same entry (§5.3), so its first place in the journal may stand. */
+    /** Entries with the same index and term are identical (§5.3), so the first occurrence is taken as current. */
     private Standing standingOf(Entry entry) {
         if (replica.wrong() != null) {
             return Standing.IN_THE_LOG;

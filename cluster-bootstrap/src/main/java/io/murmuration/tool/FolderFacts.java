@@ -17,17 +17,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that there is to say about a data folder, but the entries themselves.
+ * Everything that an inspection reports about a data directory, except the entries themselves.
  *
  * @param folder its path
- * @param node whose it is; empty if that cannot be read
- * @param segments the files of the log
+ * @param node the node that owns it; empty if that cannot be read
+ * @param segments the journal's files
  * @param streams the persistence ids
- * @param replicas what the records of each replica say
+ * @param replicas the recovered state of each replica
  * @param snapshots the snapshots
- * @param damages each place of damage
- * @param lost what is lost by it
- * @param tornTail what a crash has cut short, or null
+ * @param damages each corrupt location
+ * @param lost what the corruption has destroyed
+ * @param tornTail the incomplete write that a crash left, or null
  */
 record FolderFacts(
         Path folder,
@@ -39,20 +39,21 @@ record FolderFacts(
         List<Damage> damages,
         List<LostPart> lost,
         @Nullable TornTail tornTail) {
-    private static final String RECORDS_WAY_OUT =
-            "A node does not start this group from such records. Leave the node stopped and let its groups go on with"
-                    + " the others; then let it join anew with an empty data folder, in the place of the old one"
+    private static final String RECORDS_REMEDY =
+            "A node cannot start this group from these records. Leave the node stopped; its groups continue on the"
+                    + " other members. Then start it with an empty data directory and replace the old member"
                     + " (members().replace).";
-    private static final String NO_STATE_WAY_OUT =
-            "A node starts this group without a state and takes that of another member, which it does by itself while a"
-                    + " majority runs; a group of one node has nobody to ask. If murmuration.snapshot-plugin names"
-                    + " another store, nothing is wrong: the snapshots are there.";
+    private static final String NO_STATE_REMEDY =
+            "The node starts this group without a state and fetches it from another member automatically while a"
+                    + " majority is running; a single-node group cannot recover this way. If"
+                    + " murmuration.snapshot-plugin names another store, nothing is wrong: the snapshots are in that"
+                    + " store.";
 
     /**
-     * A snapshot.
+     * A snapshot and its position in the log.
      *
-     * @param entry what the folder says of it
-     * @param group its group's name, empty if it is no replica's
+     * @param entry the snapshot file
+     * @param group the group's name; empty if the snapshot does not belong to a replica
      * @param last the last entry that it includes, or null if that cannot be read
      */
     record SnapshotFacts(
@@ -76,11 +77,11 @@ record FolderFacts(
     }
 
     /**
-     * What damage has taken.
+     * A range of records lost to corruption.
      *
-     * @param lost which events of the journal
-     * @param replica whose they are, or null if they are not a replica's
-     * @param indices which part of its log that is, or null
+     * @param lost the lost journal events
+     * @param replica the replica that wrote them, or null if another persistent actor did
+     * @param indices the affected part of the replica's log, or null
      */
     record LostPart(
             Lost lost,
@@ -114,16 +115,16 @@ record FolderFacts(
         List<Damage> damages = new ArrayList<>(inspection.damages());
         for (ReplicaFacts replica : replicas) {
             String wrong = replica.wrong();
-            // What is lost explains why the rest does not fit together.
+            // If records are lost, that already explains the inconsistency.
             if (wrong != null && replica.lost().isEmpty()) {
-                String finding = "the records of " + replica.persistenceId() + " do not fit together: " + wrong;
-                damages.add(new Damage(inspection.folder().resolve("journal").toString(), 0, finding, RECORDS_WAY_OUT));
+                String finding = "the records of " + replica.persistenceId() + " are inconsistent: " + wrong;
+                damages.add(new Damage(inspection.folder().resolve("journal").toString(), 0, finding, RECORDS_REMEDY));
             }
             if (lacksItsState(replica, inspection.snapshots())) {
-                String finding = "no snapshot here reaches " + replica.base() + ", behind which the log of group "
+                String finding = "no snapshot here covers " + replica.base() + ", after which the log of group "
                         + replica.name().group() + " on node " + replica.name().node() + " begins.";
                 damages.add(
-                        new Damage(inspection.folder().resolve("snapshots").toString(), 0, finding, NO_STATE_WAY_OUT));
+                        new Damage(inspection.folder().resolve("snapshots").toString(), 0, finding, NO_STATE_REMEDY));
             }
         }
         return new FolderFacts(
@@ -140,7 +141,7 @@ record FolderFacts(
                 inspection.tornTail());
     }
 
-    /** What is no longer in the log is in a snapshot of the same life of the disk, or nowhere here. */
+    /** Whether the log was compacted and no intact snapshot of the same incarnation covers the compacted prefix. */
     private static boolean lacksItsState(ReplicaFacts replica, List<SnapshotEntry> snapshots) {
         String persistenceId = replica.persistenceId() + "|" + replica.incarnation();
         long base = replica.base().index();

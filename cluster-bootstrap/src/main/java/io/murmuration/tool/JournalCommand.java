@@ -12,26 +12,26 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What can be done with a journal: its commands are its methods. */
+/** The {@code murmuration journal} command. Each annotated method is a subcommand. */
 @Command(
         name = "journal",
-        description = "Looks into the data folder of a stopped node, or into a copy of one. Writes nothing.",
+        description = "Reads the data directory of a stopped node, or a copy of it. Writes nothing.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:nothing is damaged",
-            "1:something is damaged",
-            "2:usage, or the folder is in use, is no data folder or cannot be read"
+            "0:the data is intact",
+            "1:the data is corrupt",
+            "2:usage error, or the directory is in use, unreadable or not a data directory"
         })
 final class JournalCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    /** Which folder. */
+    /** The data directory parameter. */
     static final class Folder {
-        @Parameters(paramLabel = "DIR", description = "The data folder (murmuration.data-dir).")
+        @Parameters(paramLabel = "DIR", description = "The data directory (murmuration.data-dir).")
         @SuppressWarnings("NullAway.Init") // picocli sets it
         private Path folder;
 
@@ -40,37 +40,47 @@ final class JournalCommand implements Runnable {
         }
     }
 
-    /** How to say it. */
+    /** The output format option. */
     static final class Form {
-        @Option(names = "--json", description = "Say it as JSON.")
+        @Option(names = "--json", description = "Print JSON instead of text.")
         private boolean json;
     }
 
-    /** Which entries. */
+    /** The options that select entries. */
     static final class Selection {
-        @Option(names = "--group", required = true, paramLabel = "NAME", description = "The group.")
+        @Option(names = "--group", required = true, paramLabel = "NAME", description = "The name of the group.")
         @SuppressWarnings("NullAway.Init") // picocli sets it
         private String group;
 
-        @Option(names = "--node", paramLabel = "NAME", description = "The node, if it is not the folder's own.")
+        @Option(
+                names = "--node",
+                paramLabel = "NAME",
+                description = "The node whose log to read, if the directory"
+                        + " holds the group for several nodes (default: the directory's owner).")
         private @Nullable String node;
 
-        @Option(names = "--from", paramLabel = "INDEX", description = "The first index (default: the log's first).")
+        @Option(
+                names = "--from",
+                paramLabel = "INDEX",
+                description = "The first log index to print (default: the start of the log).")
         private long from = 1;
 
-        @Option(names = "--to", paramLabel = "INDEX", description = "The last index (default: the log's last).")
+        @Option(
+                names = "--to",
+                paramLabel = "INDEX",
+                description = "The last log index to print (default: the end of the log).")
         private long to = Long.MAX_VALUE;
     }
 
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "Name a command; for example \"murmuration journal inspect DIR\".");
+                spec.commandLine(), "Missing command; for example, run \"murmuration journal inspect DIR\".");
     }
 
     @Command(
             name = "inspect",
-            description = "Shows segments, groups, terms, index ranges, snapshots and damage.",
+            description = "Shows segments, groups, terms, index ranges, snapshots and any corruption.",
             mixinStandardHelpOptions = true)
     int inspect(@Mixin Folder folder, @Mixin Form form) {
         try (JournalInspection inspection = folder.open()) {
@@ -86,8 +96,7 @@ final class JournalCommand implements Runnable {
 
     @Command(
             name = "verify",
-            description =
-                    "Reads everything with every checksum, and says what is damaged, what is lost, and what to do.",
+            description = "Verifies every checksum, and reports what is corrupt, what is lost and how to recover.",
             mixinStandardHelpOptions = true)
     int verify(@Mixin Folder folder, @Mixin Form form) {
         try (JournalInspection inspection = folder.open()) {
@@ -104,8 +113,7 @@ final class JournalCommand implements Runnable {
     @Command(
             name = "dump",
             description =
-                    "Prints the entries of a group's log, one in a line, with decoded commands where their classes"
-                            + " are on the class path.",
+                    "Prints a group's log entries, one per line. Decodes commands whose classes are on the class path.",
             mixinStandardHelpOptions = true)
     int dump(
             @Mixin Folder folder,
@@ -114,8 +122,8 @@ final class JournalCommand implements Runnable {
             @Option(
                             names = "--records",
                             description =
-                                    "Print all records in the order of the journal: also ballots, bases, and entries"
-                                            + " that were replaced or dropped.")
+                                    "Print all records in journal order, including terms and votes, log bases, and"
+                                            + " overwritten or compacted entries.")
                     boolean records) {
         return walk(
                 folder,
@@ -128,14 +136,13 @@ final class JournalCommand implements Runnable {
 
     @Command(
             name = "export",
-            description = "Prints the entries of a group's log as lines of JSON, with their whole payload, for other"
-                    + " tools.",
+            description = "Prints a group's log entries as JSON lines with the full payload, for other tools.",
             mixinStandardHelpOptions = true)
     int export(@Mixin Folder folder, @Mixin Selection selection) {
         return walk(folder, selection, false, commands -> new JsonLines(out(), commands, JsonLines.Bytes.WHOLE));
     }
 
-    /** Makes what prints, given what decodes. */
+    /** Creates the sink that prints entries. */
     @FunctionalInterface
     private interface Printing {
         EntryWalk.Sink by(CommandReader commands);
@@ -145,8 +152,8 @@ final class JournalCommand implements Runnable {
         if (selection.from < 1 || selection.to < selection.from) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "The indices from " + selection.from + " to " + selection.to
-                            + " are none; begin at 1 and end no lower than that.");
+                    "The index range from " + selection.from + " to " + selection.to
+                            + " is invalid; --from must be at least 1, and --to must not be less than --from.");
         }
         try (JournalInspection inspection = folder.open();
                 CommandReader commands = CommandReader.open(err())) {
@@ -158,12 +165,13 @@ final class JournalCommand implements Runnable {
         }
     }
 
-    /** What whoever reads the lines must know besides. */
+    /** Prints notes on compaction and corruption to standard error, and returns the exit code. */
     private int notes(JournalInspection inspection, ReplicaFacts replica, long from, boolean records) {
         long base = replica.base().index();
         if (base >= from && from > 1 && !records) {
-            err().println("The log begins behind index " + base
-                    + ", since a snapshot includes what was before; --records" + " shows what is still in the files.");
+            err().println("The log begins after index " + base
+                    + ", because a snapshot covers the earlier entries; use --records to see those that are still on"
+                    + " disk.");
         }
         String doubt = replica.doubt();
         if (doubt != null) {
@@ -171,7 +179,7 @@ final class JournalCommand implements Runnable {
         }
         boolean damaged = doubt != null || !inspection.damages().isEmpty();
         if (damaged) {
-            err().println("The folder is damaged; \"murmuration journal verify\" says where.");
+            err().println("The data directory is corrupt; run \"murmuration journal verify\" for details.");
         }
         return damaged ? MurmurationCommand.DAMAGED : MurmurationCommand.FINE;
     }

@@ -25,7 +25,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What was found, as JSON. Names are added as time goes by, and none changes its meaning. */
+/** Formats inspection results as JSON. Later versions may add keys, but never change the meaning of one. */
 final class Json {
     private Json() {}
 
@@ -175,7 +175,7 @@ final class Json {
         return object().put("index", id.index()).put("term", id.term());
     }
 
-    /** A record that holds no entry. */
+    /** Adds the fields of a record without entries. */
     static void put(ObjectNode line, StoreRecord record) {
         if (record instanceof BallotCast cast) {
             line.put("type", "ballot").set("ballot", of(cast.ballot()));

@@ -10,7 +10,7 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Locale;
 
-/** Prints entries and records for programs: one JSON object in a line. */
+/** Prints entries and records as JSON, one object per line. */
 final class JsonLines implements EntryWalk.Sink {
     private final PrintWriter out;
     private final CommandReader commands;
@@ -18,9 +18,9 @@ final class JsonLines implements EntryWalk.Sink {
 
     /** How a command's bytes are shown. */
     enum Bytes {
-        /** In hexadecimal, the first ones, if it cannot be decoded. */
+        /** The first bytes in hexadecimal, and only if the command cannot be decoded. */
         SHORT,
-        /** All of them, in base 64. */
+        /** All bytes, in Base64. */
         WHOLE
     }
 
@@ -61,7 +61,7 @@ final class JsonLines implements EntryWalk.Sink {
             line.put("type", "no-op");
         } else {
             throw new IllegalArgumentException(
-                    "Cannot print an entry of the kind " + payload.getClass().getSimpleName() + ".");
+                    "Cannot print an entry of type " + payload.getClass().getSimpleName() + ".");
         }
     }
 

@@ -13,51 +13,50 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The command line {@code murmuration}. It answers on the standard output, and says on the standard error why it
- * cannot.
+ * The {@code murmuration} command-line tool. It prints results to standard output and errors to standard error.
  *
  * @since 0.1.0
  */
 @Command(
         name = "murmuration",
-        description = "Looks into what Murmuration nodes have written.",
+        description = "Inspects the data that Murmuration nodes have stored.",
         mixinStandardHelpOptions = true,
         version = "Murmuration 0.1.0",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = JournalCommand.class)
 public final class MurmurationCommand implements Runnable {
-    /** Nothing is wrong. */
+    /** Exit code: the data is intact. */
     static final int FINE = 0;
 
-    /** Something is damaged. */
+    /** Exit code: the data is corrupt. */
     static final int DAMAGED = 1;
 
-    /** The command line is wrong, or the folder cannot be read. */
+    /** Exit code: usage error, or the directory cannot be read. */
     static final int UNUSABLE = 2;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    /** Made by picocli too. */
+    /** Also called by picocli. */
     MurmurationCommand() {}
 
     /**
-     * Runs a command and ends the process.
+     * Runs a command and exits the JVM.
      *
      * @param arguments the command and its options, see {@code --help}
      */
     public static void main(String[] arguments) {
         PrintWriter out = new PrintWriter(
                 new OutputStreamWriter(new FileOutputStream(FileDescriptor.out), StandardCharsets.UTF_8));
-        // Whatever the user's own classes log or print must not stand between the lines of the answer.
+        // Keep whatever the application's classes log or print out of the result.
         System.setOut(System.err);
         int code = line().setOut(out).execute(arguments);
         out.flush();
         System.exit(code);
     }
 
-    /** The command line, for whoever sets its streams. */
+    /** Builds the command line. The caller may redirect its streams. */
     static CommandLine line() {
         return new CommandLine(new MurmurationCommand()).setExecutionExceptionHandler((failure, line, parsed) -> {
             if (!(failure instanceof StorageException)) {
@@ -71,6 +70,6 @@ public final class MurmurationCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "Name a command; for example \"murmuration journal inspect DIR\".");
+                spec.commandLine(), "Missing command; for example, run \"murmuration journal inspect DIR\".");
     }
 }

@@ -15,17 +15,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the journal says of one replica, by the rules of its replay.
+ * The state of one replica, recovered from the journal by the replica's own replay rules.
  *
- * @param name whose they are
- * @param id the group's id, or null if it was not founded as far as this node knows
+ * @param name the group and node
+ * @param id the group's id, or null if this node has no record of its bootstrap
  * @param incarnation this node's incarnation in the group, or null if it has none
  * @param ballot term and vote
- * @param base the last entry that is no longer in the log
+ * @param base the last compacted entry
  * @param log the log, in runs of one term each
- * @param members the latest members, committed or not
- * @param wrong why the records do not fit together, or null if they do; the log is then what could be read of it
- * @param lost what is lost of the log by damage
+ * @param members the latest configuration, committed or not
+ * @param wrong why the records are inconsistent, or null if they are consistent
+ * @param lost the parts of the log lost to corruption
  */
 record ReplicaFacts(
         Name name,
@@ -39,16 +39,16 @@ record ReplicaFacts(
         List<LostIndices> lost) {
 
     /**
-     * Whose records these are.
+     * The replica that a persistence id belongs to.
      *
-     * @param persistenceId as the journal says it
+     * @param persistenceId the persistence id as stored
      * @param group the group
      * @param node the node
      */
     record Name(String persistenceId, String group, String node) {
         private static final Pattern FORM = Pattern.compile("murmuration\\|([^|]+)\\|([^|]+)(\\|[^|]+)?");
 
-        /** Of a replica's journal, or of its snapshots; empty for what another persistent actor wrote. */
+        /** Parses the persistence id of a replica's records or snapshots; empty for another persistent actor's. */
         static Optional<Name> of(String persistenceId) {
             Matcher form = FORM.matcher(persistenceId);
             return form.matches()
@@ -58,7 +58,7 @@ record ReplicaFacts(
     }
 
     /**
-     * Entries of one term that follow each other.
+     * Consecutive entries of one term.
      *
      * @param term the term
      * @param first the first index
@@ -67,28 +67,27 @@ record ReplicaFacts(
     record TermRun(long term, long first, long last) {}
 
     /**
-     * Part of the log that damage has taken.
+     * A part of the log lost to corruption.
      *
      * @param sequenceFrom the first lost sequence number of the journal
      * @param sequenceTo the last lost sequence number of the journal
      * @param from the first index that may be lost, or {@link #NOT_KNOWN}
-     * @param to the last index that may be lost; below {@code from} if only ballots and bases are, and the largest
-     *     number if nothing that follows can be read
+     * @param to the last index that may be lost; less than {@code from} if only votes and log bases are lost, and
+     *     {@link Long#MAX_VALUE} if nothing after the gap can be read
      */
     record LostIndices(long sequenceFrom, long sequenceTo, long from, long to) {
-        /** What is lost may have replaced entries that are still there, from any index on. */
+        /** The lost records may have overwritten surviving entries, from any index on. */
         static final long NOT_KNOWN = 0;
 
         String words() {
             if (to == Long.MAX_VALUE) {
-                return "log entries from " + (from == NOT_KNOWN ? "an index that is not known" : "index " + from)
-                        + " on";
+                return "log entries from " + (from == NOT_KNOWN ? "an unknown index" : "index " + from) + " on";
             }
             if (from == NOT_KNOWN) {
-                return "votes, bases, or log entries up to " + to + " from an index that is not known";
+                return "votes, log bases, or log entries up to " + to + " from an unknown index";
             }
             if (to < from) {
-                return "no log entry, but votes or bases";
+                return "votes or log bases, but no log entry";
             }
             return from == to ? "log entry " + from : "log entries " + from + " to " + to;
         }
@@ -98,13 +97,13 @@ record ReplicaFacts(
         return name.persistenceId();
     }
 
-    /** Why entries that do not count may be taken for the log; null if none are. */
+    /** Returns a warning if obsolete entries may be mistaken for the log, otherwise null. */
     @Nullable
     String doubt() {
         if (wrong == null && lost.isEmpty()) {
             return null;
         }
-        return "Not everything that was written can be read, so entries that do not count may be among these"
+        return "Some records cannot be read, so the output may include obsolete entries"
                 + (wrong == null ? "." : ": " + wrong);
     }
 
@@ -115,7 +114,7 @@ record ReplicaFacts(
                         log.get(log.size() - 1).last(), log.get(log.size() - 1).term());
     }
 
-    /** The term of the entry that counts at an index; 0 if there is none. */
+    /** Returns the term of the log's entry at an index, or 0 if there is none. */
     long termAt(long index) {
         int low = 0;
         int high = log.size() - 1;
@@ -141,7 +140,7 @@ record ReplicaFacts(
                 .toList();
     }
 
-    /** The replica of a group that is meant; the folder's own node if none is named. */
+    /** Selects a group's replica. If there are several and no node is named, prefers the directory's owner. */
     static ReplicaFacts choose(JournalInspection inspection, String group, @Nullable String node) {
         TreeSet<String> known = new TreeSet<>();
         List<Name> names = inspection.streams().stream()
@@ -158,7 +157,7 @@ record ReplicaFacts(
                 .filter(name -> names.size() == 1 || name.node().equals(inspection.node()))
                 .findFirst()
                 .orElseThrow(() -> new StorageException("The journal holds the group " + group
-                        + " of several nodes; say by --node which one is meant: " + String.join(", ", known) + "."));
+                        + " for several nodes; choose one with --node: " + String.join(", ", known) + "."));
         return ReplicaFold.of(inspection, chosen);
     }
 

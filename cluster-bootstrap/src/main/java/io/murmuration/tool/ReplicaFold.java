@@ -25,8 +25,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a replica's records by its own {@link Replay}, which is given entries without their commands: what it keeps is
- * some 60 bytes for each entry of the log. Mutable.
+ * Recovers a replica's state from its records with the replica's own {@link Replay}. Commands are stripped first, so it
+ * keeps about 60 bytes per log entry. Not thread-safe.
  */
 final class ReplicaFold {
     private static final Payload NOTHING = new Payload.NoOp();
@@ -40,11 +40,11 @@ final class ReplicaFold {
     /** Lost sequence numbers, and the indices around them. */
     private static final class Gap {
         private final Lost lost;
-        /** Where the log ended before. */
+        /** The end of the log before the gap. */
         private EntryId before = EntryId.NONE;
-        /** Where the next record that says so takes it to have ended; null if there is none. */
+        /** The end of the log implied by the first record after the gap that implies one; null if none does. */
         private @Nullable EntryId after;
-        /** Up to here a snapshot includes the log, so that none of it is lost and none was replaced. */
+        /** A snapshot covers the log up to this index, so nothing up to it is lost or overwritten. */
         private long base;
 
         Gap(Lost lost) {
@@ -78,14 +78,14 @@ final class ReplicaFold {
 
         LostIndices indices() {
             long to = after == null ? Long.MAX_VALUE : after.index();
-            // Only where the log goes on in the same term was nothing replaced in between (§5.3).
+            // Only if the log continues in the same term can nothing have been overwritten in the gap (§5.3).
             boolean replaced = before.index() > base && (after == null || after.term() != before.term());
             long from = replaced && to > base ? LostIndices.NOT_KNOWN : Math.max(before.index(), base) + 1;
             return new LostIndices(lost.from(), lost.to(), from, to);
         }
     }
 
-    /** {@code lost} is what the journal has lost of this replica. */
+    /** {@code lost} lists this replica's lost records. */
     ReplicaFold(Name name, List<Lost> lost) {
         this.name = name;
         this.gaps = lost.stream().map(Gap::new).toList();
@@ -124,7 +124,7 @@ final class ReplicaFold {
         }
     }
 
-    /** Also when the records do not fit together the latest vote is worth knowing. */
+    /** Tracks the latest term and vote, which are useful even if the records are inconsistent. */
     private void vote(StoreRecord record) {
         if (record instanceof BallotCast cast) {
             ballot = ballot.laterOf(cast.ballot());

@@ -7,7 +7,7 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Locale;
 
-/** Prints entries and records for people, one in a line. */
+/** Prints entries and records as text, one per line. */
 final class TextLines implements EntryWalk.Sink {
     private final PrintWriter out;
     private final CommandReader commands;
@@ -47,7 +47,7 @@ final class TextLines implements EntryWalk.Sink {
             return "no-op";
         }
         throw new IllegalArgumentException(
-                "Cannot print an entry of the kind " + payload.getClass().getSimpleName() + ".");
+                "Cannot print an entry of type " + payload.getClass().getSimpleName() + ".");
     }
 
     @Override

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Says for people what was found in a data folder. */
+/** Prints the text output of {@code inspect} and {@code verify}. */
 final class TextReport {
     private final FolderFacts facts;
     private final PrintWriter out;
@@ -46,11 +46,11 @@ final class TextReport {
                             count(facts.replicas().size(), "group"),
                             count(facts.entries(), "log entry"),
                             count(facts.snapshots().size(), "snapshot"))
-                    + "; " + count(facts.bytes(), "byte") + " read, and every checksum holds.");
+                    + "; " + count(facts.bytes(), "byte") + " read, and every checksum is valid.");
         }
     }
 
-    /** What one element is in words. */
+    /** Formats one element as a line. */
     @FunctionalInterface
     private interface Form<T> {
         String words(T element);
@@ -72,7 +72,7 @@ final class TextReport {
         };
     }
 
-    /** What is live is not known of a damaged journal. */
+    /** Formats the live bytes, which are unknown if the journal is corrupt. */
     private String live(SegmentFile segment) {
         boolean unknown = segment.liveBytes() == 0 && !facts.damages().isEmpty();
         return unknown ? "" : "  " + count(segment.liveBytes(), "byte") + " not deleted";
@@ -90,7 +90,7 @@ final class TextReport {
     private static String words(ReplicaFacts replica) {
         String head = replica.name().group() + " on " + replica.name().node() + "  " + Words.of(replica.ballot());
         if (replica.wrong() != null) {
-            return head + "  the log cannot be told: " + replica.wrong();
+            return head + "  the log cannot be reconstructed: " + replica.wrong();
         }
         String terms = replica.log().stream()
                 .map(run -> "term " + run.term() + ": " + run.first() + " to " + run.last())
@@ -112,21 +112,21 @@ final class TextReport {
     private void tornTail() {
         TornTail torn = facts.tornTail();
         if (torn != null) {
-            out.println("torn tail: a write that was never confirmed lies in " + torn.file() + " from offset "
-                    + torn.offset() + " on; this is no damage, and the next start cuts it off.");
+            out.println("torn tail: an unacknowledged write is incomplete in " + torn.file() + " at offset "
+                    + torn.offset() + "; this is harmless, and the next start truncates it.");
         }
     }
 
     private void damages() {
-        Set<String> waysOut = new LinkedHashSet<>();
+        Set<String> remedies = new LinkedHashSet<>();
         for (Damage damage : facts.damages()) {
             out.println("damaged: " + damage.file() + " at offset " + damage.offset() + ": " + damage.finding());
-            waysOut.add(damage.wayOut());
+            remedies.add(damage.wayOut());
         }
         for (FolderFacts.LostPart part : facts.lost()) {
             out.println("lost: " + part.words());
         }
-        waysOut.forEach(way -> out.println("what to do: " + way));
+        remedies.forEach(remedy -> out.println("what to do: " + remedy));
     }
 
     private static String name(String file) {

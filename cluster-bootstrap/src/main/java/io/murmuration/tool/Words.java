@@ -16,7 +16,7 @@ import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The model in words for people. */
+/** Formats votes, configurations and records as text. */
 final class Words {
     private Words() {}
 
@@ -47,11 +47,11 @@ final class Words {
             return "founded  group " + founded.group() + "  " + of(founded.members());
         }
         if (record instanceof PrefixDropped dropped) {
-            return "base  a snapshot includes everything up to " + of(dropped.base());
+            return "base  a snapshot covers everything up to " + of(dropped.base());
         }
         if (record instanceof SnapshotInstalled installed) {
             EntryId kept = installed.kept();
-            return "snapshot  another node's was installed; the log begins behind " + of(installed.base())
+            return "snapshot  installed from another node; the log begins after " + of(installed.base())
                     + (kept == null ? "" : ", and entries up to " + kept + " were kept");
         }
         if (record instanceof StoreRecord.CommitNoted noted) {

@@ -1,4 +1,4 @@
-/** The command line {@code murmuration}, which looks into the journal of a stopped node and changes nothing. */
+/** The {@code murmuration} command-line tool, which inspects the journal of a stopped node without changing it. */
 @NullMarked
 package io.murmuration.tool;
 

@@ -42,9 +42,9 @@ class DamagedJournalIT {
 
         assertThatThrownBy(() -> MurmurationNode.start(config))
                 .isInstanceOf(NodeStartException.class)
-                .hasMessageContaining("The journal is damaged in " + segment)
+                .hasMessageContaining("The journal is corrupt in " + segment)
                 .hasMessageContaining("at offset ")
-                .hasMessageContaining("Never put an older copy");
+                .hasMessageContaining("Never restore an older copy");
         withoutANodeTheReplicaSaysIt(config, segment);
     }
 

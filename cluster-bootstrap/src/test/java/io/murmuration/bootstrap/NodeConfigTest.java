@@ -228,17 +228,18 @@ final class NodeConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--nodes n1|The option \"--nodes\" is unknown; there are --addresses, --data-dir, --members, --node",
+                "--nodes n1|The option \"--nodes\" is unknown; the options are --addresses, --data-dir, --members,"
+                        + " --node",
                 "--node|The option --node needs a value.",
-                "--node a/b|The node name \"a/b\" is not usable; take 1 to 64 letters",
-                "--members n1,|The node name \"\" is not usable",
+                "--node a/b|The node name \"a/b\" is invalid; use 1 to 64 letters",
+                "--members n1,|The node name \"\" is invalid",
                 "--members n1,n1|names a node twice: [n1, n1]",
                 "--addresses n1|--addresses has \"n1\"; it must be name=host:port",
                 "--addresses n1=host|The address of n1 is \"host\"; it must be host:port",
                 "--addresses n1=::1:25520|The address of n1 is \"::1:25520\"; it must be host:port",
                 "--addresses n1=host:65536|The address of n1 is \"host:65536\"; it must be host:port",
-                "--addresses n1=bank_n1:25520|The address of n1 is \"bank_n1:25520\", and no host that is named so",
-                "--addresses n2=127.0.0.1:1|names [n2], but not this node, \"n1\"; add its host:port",
+                "--addresses n1=bank_n1:25520|The address of n1 is \"bank_n1:25520\", which has an invalid host name",
+                "--addresses n2=127.0.0.1:1|lists [n2], but not this node, \"n1\"; add its host:port",
                 "--addresses n1=127.0.0.1:1,n2=127.0.0.1:1|n1 and n2 both have the address 127.0.0.1:1",
                 "-Dmurmuration.found=perhaps|murmuration.found is \"perhaps\"; it must be when-empty, once or never",
                 "-Dmurmuration.election-timeout=1ms|murmuration.election-timeout is 1 ms; it must be at least 50 ms",

@@ -69,7 +69,7 @@ final class TallyNodes {
     /** Waits for the end, in order, of a node that SIGTERM was sent to. */
     static void awaitTerminated(JvmNode node) {
         assertThat(node.awaitExit(LONG)).as(node.output()).isEqualTo(TERMINATED);
-        assertThat(node.output()).doesNotContain("it ends now");
+        assertThat(node.output()).doesNotContain("halting the JVM");
     }
 
     /** Where they are, as the option says it. */

@@ -199,9 +199,9 @@ final class EntryWalkTest {
         assertThat(facts.ballot()).isEqualTo(new Ballot(4, SELF));
         assertThat(facts.lost()).containsExactly(new LostIndices(6, 6, LostIndices.NOT_KNOWN, 5));
         assertThat(facts.lost().get(0).words())
-                .isEqualTo("votes, bases, or log entries up to 5 from an index that is not known");
+                .isEqualTo("votes, log bases, or log entries up to 5 from an unknown index");
         assertThat(walk(left, 1, 9, false)).containsExactly("1@1", "2@1", "3@1", "6@4");
-        assertThat(cut.lost().get(0).words()).isEqualTo("log entries from an index that is not known on");
+        assertThat(cut.lost().get(0).words()).isEqualTo("log entries from an unknown index on");
     }
 
     @Test
@@ -220,8 +220,8 @@ final class EntryWalkTest {
 
         assertThat(facts.wrong()).isNull();
         assertThat(facts.lost().get(0).words())
-                .isEqualTo("votes, bases, or log entries up to 5 from an index that is not known");
-        assertThat(facts.doubt()).contains("entries that do not count may be among these");
+                .isEqualTo("votes, log bases, or log entries up to 5 from an unknown index");
+        assertThat(facts.doubt()).contains("the output may include obsolete entries");
         assertThat(facts(events(records)).doubt()).isNull();
     }
 
@@ -242,8 +242,8 @@ final class EntryWalkTest {
 
         assertThat(facts.lost().stream().map(LostIndices::words))
                 .containsExactly(
-                        "votes, bases, or log entries up to 10 from an index that is not known",
-                        "no log entry, but votes or bases");
+                        "votes, log bases, or log entries up to 10 from an unknown index",
+                        "votes or log bases, but no log entry");
     }
 
     @Test
@@ -256,7 +256,8 @@ final class EntryWalkTest {
         Lost first = new Lost(NAME.persistenceId(), 1, 1);
 
         assertThat(facts(all.subList(1, 3), first).lost().get(0).words()).isEqualTo("log entry 37");
-        assertThat(facts(all.subList(1, 4), first).lost().get(0).words()).isEqualTo("no log entry, but votes or bases");
+        assertThat(facts(all.subList(1, 4), first).lost().get(0).words())
+                .isEqualTo("votes or log bases, but no log entry");
     }
 
     @Test
@@ -272,7 +273,7 @@ final class EntryWalkTest {
 
         Lost vote = new Lost(NAME.persistenceId(), 4, 4);
 
-        assertThat(facts(left, vote).lost().get(0).words()).isEqualTo("no log entry, but votes or bases");
+        assertThat(facts(left, vote).lost().get(0).words()).isEqualTo("votes or log bases, but no log entry");
         assertThat(facts(left.subList(0, 3), vote).lost().get(0).words()).isEqualTo("log entries from index 37 on");
     }
 

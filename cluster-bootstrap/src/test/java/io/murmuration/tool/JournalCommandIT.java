@@ -213,7 +213,7 @@ final class JournalCommandIT {
         Answer json = run("verify", folder, "--json");
 
         assertThat(text.code()).isZero();
-        assertThat(text.lines()).singleElement().asString().startsWith("ok: ").endsWith("every checksum holds.");
+        assertThat(text.lines()).singleElement().asString().startsWith("ok: ").endsWith("every checksum is valid.");
         JsonNode totals = json.json().path("totals");
         assertThat(json.json().path("ok").asBoolean()).isTrue();
         assertThat(totals.path("entries").asLong()).isGreaterThanOrEqualTo(LIVES * ADDED_IN_EACH);
@@ -235,7 +235,7 @@ final class JournalCommandIT {
                 .contains("damaged: " + file + " at offset ")
                 .containsPattern(
                         "lost: murmuration\\|sum\\|n1, sequence numbers? \\d+( to \\d+)?: of group sum on node n1 ")
-                .contains("what to do: ", "Leave this node stopped", "Never put an older copy")
+                .contains("what to do: ", "Leave this node stopped", "Never restore an older copy")
                 .doesNotContain("ok:");
         assertThat(json.code()).isEqualTo(MurmurationCommand.DAMAGED);
         assertThat(json.json().path("ok").asBoolean()).isFalse();
@@ -351,7 +351,7 @@ final class JournalCommandIT {
         long base = json.path("groups").path(0).path("base").path("index").asLong();
         assertThat(base).isPositive();
         assertThat(dumped.lines().get(0)).startsWith((base + 1) + "  ");
-        assertThat(dumped.err()).contains("The log begins behind index " + base);
+        assertThat(dumped.err()).contains("The log begins after index " + base);
 
         Path file = Path.of(snapshot.path("file").asText());
         String name = file.getFileName().toString();
@@ -360,7 +360,7 @@ final class JournalCommandIT {
         Answer misnamed = run("verify", data);
         assertThat(misnamed.code()).isEqualTo(MurmurationCommand.DAMAGED);
         assertThat(misnamed.out())
-                .contains("damaged: " + renamed + " at offset 0: it holds another snapshot than its name says, that of "
+                .contains("damaged: " + renamed + " at offset 0: its content does not match its name, and belongs in "
                         + name);
         assertThat(run("inspect", data).out())
                 .containsPattern(
@@ -372,14 +372,14 @@ final class JournalCommandIT {
         Files.write(file, bytes);
         Answer damaged = run("verify", data);
         assertThat(damaged.code()).isEqualTo(MurmurationCommand.DAMAGED);
-        assertThat(damaged.out()).contains("damaged: " + file + " at offset ", "passes over it");
+        assertThat(damaged.out()).contains("damaged: " + file + " at offset ", "skips it");
 
         Files.delete(file);
         Answer without = run("verify", data);
         assertThat(without.code()).isEqualTo(MurmurationCommand.DAMAGED);
         assertThat(without.out())
-                .contains("no snapshot here reaches " + base
-                        + "@1, behind which the log of group sum on node n1 begins.");
+                .contains(
+                        "no snapshot here covers " + base + "@1, after which the log of group sum on node n1 begins.");
     }
 
     private static long snapshots(Path data) throws IOException {
@@ -424,7 +424,9 @@ final class JournalCommandIT {
             assertThat(refused.code()).isEqualTo(MurmurationCommand.UNUSABLE);
             assertThat(refused.out()).isEmpty();
             assertThat(refused.err())
-                    .contains("The data folder " + data + " is in use", "Stop the other process, or copy the folder");
+                    .contains(
+                            "The data directory " + data + " is in use",
+                            "Stop the other process, or copy the directory");
             assertThat(result(replica.ask(new Sum.Add(1, "still runs"), LONG))).isPositive();
 
             try (Stream<Path> files = Files.walk(data)) {
@@ -443,13 +445,13 @@ final class JournalCommandIT {
     void saysWhatIsWrongWithTheCommandLine() throws Exception {
         Path empty = Files.createDirectory(parent.resolve("empty"));
 
-        assertUnusable(run("inspect", parent.resolve("missing")), "There is no folder", "murmuration.data-dir");
+        assertUnusable(run("inspect", parent.resolve("missing")), "There is no directory", "murmuration.data-dir");
         assertUnusable(run("verify", empty), "is empty");
         assertUnusable(run("dump", folder, "--group", "bank"), "holds no group bank; it holds sum on n1.");
         assertUnusable(run("dump", folder, "--group", "sum", "--node", "n2"), "no group sum of node n2");
         assertUnusable(run("dump", folder), "--group");
         assertUnusable(run("dump", folder, "--group", "sum", "--from", 9, "--to", 3), "from 9 to 3");
-        assertUnusable(run(), "Name a command");
+        assertUnusable(run(), "Missing command");
         assertUnusable(run("inspect", folder, "--jsno"), "--jsno");
     }
 

@@ -180,7 +180,7 @@ final class JournalDamageIT {
 
         assertThat(text.code).as(text.out).isZero();
         assertThat(text.out)
-                .contains("torn tail: a write that was never confirmed lies in " + file + " from offset ")
+                .contains("torn tail: an unacknowledged write is incomplete in " + file + " at offset ")
                 .contains("ok: ")
                 .doesNotContain("damaged", "lost");
         assertThat(tail.path("file").asText()).isEqualTo(file.toString());
@@ -204,7 +204,7 @@ final class JournalDamageIT {
         Path file = segments(damaged).get(2);
         Files.delete(file);
 
-        assertDamaged(damaged, segments(damaged).get(2), "missing from the folder: " + file.getFileName());
+        assertDamaged(damaged, segments(damaged).get(2), "missing from the directory: " + file.getFileName());
     }
 
     @Test
@@ -254,7 +254,8 @@ final class JournalDamageIT {
 
         assertThat(text.code).isEqualTo(MurmurationCommand.DAMAGED);
         assertThat(text.out)
-                .contains("damaged: " + notes + " at offset 0: this file is not the journal's; move it elsewhere")
+                .contains("damaged: " + notes + " at offset 0: this file does not belong to the journal; move it"
+                        + " elsewhere")
                 .doesNotContain("lost");
         assertThat(dumped(foreign)).isEqualTo(dumped(folder));
     }
