@@ -18,19 +18,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the actors of one replica have said of themselves: whoever did not answer in time is null.
+ * The status replies of one replica's actors. The reply of an actor that did not respond in time is null.
  *
  * @param group the group's name
  * @param groupId the group's id, or empty
- * @param node this node
- * @param timeoutNanos the election time-out T
- * @param down why there is nobody to ask, or null while the replica runs
- * @param trouble why the replica stopped last, if no command was answered since; else empty
- * @param gateway what waits at the Gateway, or null while the replica does not run
- * @param election Election's view
- * @param log Log's view
- * @param machine Machine's part
- * @param snapshots Snapshots' view
+ * @param node this node's name
+ * @param timeoutNanos the election timeout T
+ * @param down why the replica is not running, or null while it runs
+ * @param trouble why the replica last stopped, if no command has completed since; otherwise empty
+ * @param gateway the commands pending at the Gateway, or null while the replica is not running
+ * @param election the Election actor's reply
+ * @param log the Log actor's reply
+ * @param machine the Machine actor's reply
+ * @param snapshots the Snapshots actor's reply
  * @param otherGroups the nodes that belong to another group of this name
  */
 public record StatusReplies(
@@ -52,18 +52,18 @@ public record StatusReplies(
 
     /** Why a replica without a state serves nothing. */
     public static final String NO_STATE =
-            "This node has no state and serves no reads: it waits for a snapshot of another member."
-                    + " One of them must run and have the right state.";
+            "This node has no state and serves no reads: it is waiting for a snapshot from another member. Make sure"
+                    + " that a member with the correct state is running.";
 
     private static final String AWAITS_SNAPSHOT =
             "This node is behind the leader's log, and serves no linearizable read until it has installed a snapshot.";
 
     /**
-     * A replica that does not run.
+     * A replica that is not running.
      *
-     * @param role what it does instead
-     * @param why a sentence
-     * @param members who is known to belong to the group
+     * @param role the role to report, such as {@code stopped}
+     * @param why the reason, as a sentence
+     * @param members the known members of the group
      */
     public record Down(String role, String why, List<String> members) {}
 
@@ -86,7 +86,7 @@ public record StatusReplies(
                 List.of());
     }
 
-    /** A replica that runs, and of which nobody has answered yet. */
+    /** A running replica whose actors have not replied yet. */
     public static StatusReplies running(
             String group, UUID id, GroupSettings settings, String trouble, ClientView gateway) {
         long timeout = settings.electionTimeout().toNanos();
@@ -114,14 +114,14 @@ public record StatusReplies(
                 down,
                 trouble,
                 gateway,
-                part instanceof StatusPart.OfElection said ? said.view() : election,
-                part instanceof StatusPart.OfLog said ? said.view() : log,
-                part instanceof StatusPart.OfMachine said ? said : machine,
-                part instanceof StatusPart.OfSnapshots said ? said.view() : snapshots,
-                part instanceof StatusPart.OfLog said ? said.otherGroups() : otherGroups);
+                part instanceof StatusPart.OfElection reply ? reply.view() : election,
+                part instanceof StatusPart.OfLog reply ? reply.view() : log,
+                part instanceof StatusPart.OfMachine reply ? reply : machine,
+                part instanceof StatusPart.OfSnapshots reply ? reply.view() : snapshots,
+                part instanceof StatusPart.OfLog reply ? reply.otherGroups() : otherGroups);
     }
 
-    /** Whether nobody else is to answer. */
+    /** Whether all four actors have replied. */
     public boolean complete() {
         return election != null && log != null && machine != null && snapshots != null;
     }
@@ -179,10 +179,13 @@ public record StatusReplies(
         why = why == null && isWithoutState() ? NO_STATE : why;
         why = why == null ? apart() : why;
         why = why == null && awaitsSnapshot() ? AWAITS_SNAPSHOT : why;
-        return why == null || trouble.isEmpty() ? why : why + " " + startedAnew();
+        return why == null || trouble.isEmpty() ? why : why + " " + restartNotice();
     }
 
-    /** Members that belong to another group are silent to Election, which would blame the network. */
+    /**
+     * Returns why there is no leader, or null. A voter that belongs to another group takes precedence: Election sees it
+     * as unresponsive and would blame the network.
+     */
     public @Nullable String whyNoLeader(View view) {
         String why = view.whyNoLeader();
         List<String> voters = log == null ? List.of() : log.members().votingNodes();
@@ -195,7 +198,7 @@ public record StatusReplies(
                         .orElse(why);
     }
 
-    /** Why this node does not count although there is a leader, or null. */
+    /** Returns why this node does not count toward a quorum although there is a leader, or null. */
     public @Nullable String apart() {
         return log == null || isWithoutState() ? null : log.apart();
     }
@@ -212,12 +215,12 @@ public record StatusReplies(
         return machine != null && !machine.hasState();
     }
 
-    /** What else would not be seen between two failures of a replica that fails again and again. */
-    public String startedAnew() {
-        return "This node's replica was started anew after it had stopped: " + trouble;
+    /** Reports the last failure, which would otherwise be invisible while a repeatedly failing replica is up. */
+    public String restartNotice() {
+        return "This node's replica restarted after it had stopped: " + trouble;
     }
 
-    /** Who has not answered, as a sentence; or null. */
+    /** Returns a sentence that names the actors that have not replied, or null if all have. */
     public @Nullable String silent() {
         List<String> silent = Stream.of(
                         election == null ? "Election" : "",
@@ -228,8 +231,8 @@ public record StatusReplies(
                 .toList();
         return silent.isEmpty()
                 ? null
-                : "No answer from this node's " + String.join(", ", silent) + " within " + TIMEOUT.toMillis()
-                        + " ms: its disk, its fold or its processor is stuck.";
+                : "No response from this node's " + String.join(", ", silent) + " within " + TIMEOUT.toMillis()
+                        + " ms: the disk or a fold is stuck, or the CPU is overloaded. Take a thread dump.";
     }
 
     private static List<String> voters(Members members) {

@@ -13,14 +13,14 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Says in words why a leader's entry is not committed: who holds it, who does not and why, and how many must (§5.3,
- * §5.4.2, §6).
+ * Explains why a leader's entry is not committed: which voters have it, why the others do not, and how many are needed
+ * (§5.3, §5.4.2, §6).
  *
- * @param self this node
- * @param entry the first entry of the leader's own term that is not committed
- * @param health since when nothing was committed, and whether the own disk hangs
+ * @param self this node's name
+ * @param entry the first uncommitted entry of the leader's own term
+ * @param health how long the commit index and this node's disk have made no progress
  * @param log the leader's log
- * @param followers the others
+ * @param followers the other members
  */
 record CommitExplainer(String self, EntryId entry, Health health, LogView log, List<FollowerExplainer> followers) {
     String sentence() {
@@ -36,20 +36,20 @@ record CommitExplainer(String self, EntryId entry, Health health, LogView log, L
         }
         return String.format(
                 Locale.ROOT,
-                "Index %,d of term %,d is not committed, and nothing was for %s: %s it durably, and %s. %s.",
+                "Index %,d of term %,d is not committed, and the commit index has not advanced for %s: the entry is"
+                        + " durable on %s, and a quorum needs %s. %s.",
                 entry.index(),
                 entry.term(),
                 seconds(health.commit()),
-                holders.isEmpty() ? "nobody holds" : list(holders) + (holders.size() == 1 ? " holds" : " hold"),
+                holders.isEmpty() ? "no voter" : list(holders),
                 needed(members),
                 String.join("; ", reasons));
     }
 
     private String needed(Members members) {
         return members.outgoing().isEmpty()
-                ? majority(members.voters()) + " must"
-                : majority(members.voters()) + " and " + majority(members.outgoing())
-                        + " must while the members change";
+                ? majority(members.voters())
+                : majority(members.voters()) + " and " + majority(members.outgoing()) + " during the membership change";
     }
 
     private static String majority(List<Peer> voters) {
@@ -66,11 +66,12 @@ record CommitExplainer(String self, EntryId entry, Health health, LogView log, L
     private boolean holds(Peer voter) {
         return voter.node().equals(self)
                 ? log.durable() >= entry.index()
-                : follower(voter).anyMatch(words -> words.follower().counted() >= entry.index());
+                : follower(voter).anyMatch(explainer -> explainer.follower().counted() >= entry.index());
     }
 
     private Stream<FollowerExplainer> follower(Peer voter) {
-        return followers.stream().filter(words -> words.follower().peer().equals(voter));
+        return followers.stream()
+                .filter(explainer -> explainer.follower().peer().equals(voter));
     }
 
     private String why(Peer voter) {
@@ -82,7 +83,7 @@ record CommitExplainer(String self, EntryId entry, Health health, LogView log, L
                 .map(FollowerExplainer::reason)
                 .flatMap(Stream::ofNullable)
                 .findFirst()
-                .orElse(voter.node() + " answers and is being sent it");
+                .orElse(voter.node() + " is responding, and replication to it is in progress");
     }
 
     private static String list(List<String> names) {

@@ -27,13 +27,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes sentences of what a replica's actors have said (pure: the same parts give the same sentences). What is normal
- * for a moment is left out: something must have waited for T, or not have moved for several T.
+ * Turns the status replies of a replica's actors into an {@link Explanation}. It is a pure function of the replies.
+ * Transient conditions are left out: something must have waited for T, or made no progress for several T.
  */
 public final class Explainer {
-    /** A machine that lacks less and moves is as good as level. */
+    /** A state machine that is advancing and lags by fewer entries counts as caught up. */
     static final long BEHIND_ENTRIES = FollowerExplainer.BEHIND_ENTRIES;
-    /** A refusal is told for so many T: those who were refused ask again meanwhile. */
+    /** For how many T a refusal is reported. The refused clients retry within that time. */
     static final long REFUSED_TIMEOUTS = 10;
 
     private final StatusReplies replies;
@@ -43,15 +43,15 @@ public final class Explainer {
         this.replies = replies;
     }
 
-    /** What is wrong, the gravest kinds first. */
+    /** Returns the findings, the most serious kinds first. */
     public static Explanation explain(StatusReplies replies) {
-        Explainer explaining = new Explainer(replies);
-        explaining.look();
-        explaining.findings.sort(Comparator.comparing(Finding::kind));
-        return new Explanation(replies.group(), replies.node(), explaining.summary(), explaining.findings);
+        Explainer explainer = new Explainer(replies);
+        explainer.collectFindings();
+        explainer.findings.sort(Comparator.comparing(Finding::kind));
+        return new Explanation(replies.group(), replies.node(), explainer.summary(), explainer.findings);
     }
 
-    private void look() {
+    private void collectFindings() {
         StatusReplies.Down down = replies.down();
         if (down != null) {
             own(kindOf(down.role()), down.why());
@@ -69,24 +69,24 @@ public final class Explainer {
             String why = replies.whyNoLeader(election);
             group(Kind.NO_LEADER, why == null ? "No leader is known." : why);
             if (!replies.trouble().isEmpty()) {
-                own(Kind.REPLICA_DOWN, replies.startedAnew());
+                own(Kind.REPLICA_DOWN, replies.restartNotice());
             }
         } else if (replies.apart() != null) {
             own(Kind.MEMBER_BEHIND, replies.apart());
         }
         if (election != null && log != null) {
-            stalls(election.health(), log);
+            checkStalls(election.health(), log);
             if (log.leading() != null && election.role() == Role.LEADER) {
-                leads(election, log, log.leading());
+                checkLeader(election, log, log.leading());
             } else if (election.leader() != null) {
-                follows(election, log, election.leader());
+                checkFollower(election, log, election.leader());
             }
         }
         report(Kind.OTHER_GROUP, replies.otherGroups());
         machine();
         SnapshotsView snapshots = replies.snapshots();
         if (snapshots != null && snapshots.coming() != null) {
-            comes(snapshots.coming());
+            incomingSnapshot(snapshots.coming());
         }
         if (snapshots != null && snapshots.failure() != null) {
             snapshotFailed(snapshots.failure());
@@ -107,24 +107,24 @@ public final class Explainer {
         notices.forEach(notice -> findings.add(new Finding(kind, notice.node(), notice.sentence())));
     }
 
-    // ---- this node's own parts
+    // ---- this node
 
-    private void stalls(Health health, LogView log) {
-        long patience = STILL_TIMEOUTS * replies.timeoutNanos();
-        if (health.log() >= patience) {
+    private void checkStalls(Health health, LogView log) {
+        long stallNanos = STILL_TIMEOUTS * replies.timeoutNanos();
+        if (health.log() >= stallNanos) {
             own(
                     Kind.STALLED,
-                    "This node's Log has not answered for " + seconds(health.log())
-                            + ": it is overloaded, or its processor is stuck. Look at this process.");
+                    "This node's Log actor has not responded for " + seconds(health.log())
+                            + ": it is overloaded or stuck. Check the CPU load and take a thread dump.");
         }
         long write = Math.max(log.oldestWrite(), health.disk());
-        if (write >= patience) {
+        if (write >= stallNanos) {
             own(
                     Kind.STALLED,
                     String.format(
                             Locale.ROOT,
-                            "This node's disk has finished no write for %s: the log is durable up to %,d of %,d."
-                                    + " Look at its disk.",
+                            "This node's disk has completed no write for %s: the log is durable up to index %,d of"
+                                    + " %,d. Check the disk.",
                             seconds(write),
                             log.durable(),
                             log.last().index()));
@@ -156,8 +156,8 @@ public final class Explainer {
                     Kind.NOT_APPLIED,
                     String.format(
                             Locale.ROOT,
-                            "Index %,d is committed, but this node has applied nothing beyond %,d for %s: a fold hangs,"
-                                    + " or its reads do. Take a thread dump of this process.",
+                            "Index %,d is committed, but this node has applied nothing after index %,d for %s: a fold"
+                                    + " or a read is stuck. Take a thread dump of this process.",
                             log.commit(),
                             applied,
                             seconds(election.health().fold())));
@@ -166,7 +166,7 @@ public final class Explainer {
                     Kind.NOT_APPLIED,
                     String.format(
                             Locale.ROOT,
-                            "This node has applied %,d of %,d committed entries, and goes on. Give it time; if the gap"
+                            "This node has applied %,d of %,d committed entries and is catching up. Wait; if the gap"
                                     + " grows, its folds are too slow for the load.",
                             applied,
                             log.commit()));
@@ -178,15 +178,15 @@ public final class Explainer {
                 Kind.SNAPSHOT_FAILED,
                 String.format(
                         Locale.ROOT,
-                        "This node's snapshot at index %,d was not kept: %s. Nothing is lost, because"
-                                + " the log is kept, but the"
-                                + " group refuses commands once the log reaches murmuration.log-bytes-max.",
+                        "This node's snapshot at index %,d was not kept: %s. Nothing is lost, because the log is"
+                                + " kept, but the group refuses commands once the log reaches"
+                                + " murmuration.log-bytes-max.",
                         failure.index(),
                         failure.why()));
     }
 
-    /** A snapshot is on its way here. */
-    private void comes(SnapshotsView.Coming coming) {
+    /** Reports a snapshot that this node is downloading or installing. */
+    private void incomingSnapshot(SnapshotsView.Coming coming) {
         if (coming.lasts() < replies.timeoutNanos()) {
             return;
         }
@@ -197,25 +197,27 @@ public final class Explainer {
                     Kind.NOT_APPLIED,
                     String.format(
                             Locale.ROOT,
-                            "This node has all %,d bytes of the snapshot that ends at %,d and puts it in place. Give it"
-                                    + " time; if it takes too long, look at its disk.",
+                            "This node has received all %,d bytes of the snapshot at index %,d and is installing it."
+                                    + " Wait; if it takes too long, check the disk.",
                             coming.received(),
                             index));
             return;
         }
-        boolean still = coming.stillness() >= STILL_TIMEOUTS * replies.timeoutNanos();
+        boolean stalled = coming.stillness() >= STILL_TIMEOUTS * replies.timeoutNanos();
         own(
                 Kind.NOT_APPLIED,
                 String.format(
                         Locale.ROOT,
-                        "This node pulls the snapshot that ends at %,d from %s and has %s%s",
+                        "This node is downloading the snapshot at index %,d from %s and has %s%s",
                         index,
                         holder,
                         partOf(coming.received(), coming.held().size()),
-                        still
-                                ? ", but nothing has come for " + seconds(coming.stillness()) + ". See that " + holder
-                                        + " runs and can be reached; if it stays away, another one is pulled."
-                                : ". Give it time."));
+                        stalled
+                                ? ", but has received nothing for " + seconds(coming.stillness()) + ". Check"
+                                        + " that " + holder
+                                        + " is running and reachable. If it stays unavailable, this node downloads"
+                                        + " another snapshot."
+                                : ". Wait for the download to finish."));
     }
 
     private void gateway() {
@@ -225,7 +227,7 @@ public final class Explainer {
         }
         String waiting = String.format(
                 Locale.ROOT,
-                "Commands that were asked on this node wait (%,d of %,d bytes), the oldest for %s: ",
+                "Commands are pending on this node (count %,d, %,d bytes), the oldest for %s: ",
                 gateway.open(),
                 gateway.bytes(),
                 seconds(gateway.oldest()));
@@ -234,31 +236,32 @@ public final class Explainer {
         if (gateway.refusal() == Refusal.OVERLOADED) {
             group(
                     Kind.OVERLOADED,
-                    waiting + "the leader has no room for it (last refusal: " + last
-                            + "). Ask less at a time, and let the leader explain itself.");
+                    waiting + "the leader is overloaded (last refusal: " + last
+                            + "). Reduce the load, and call explain() on the leader.");
         } else if (gateway.leader() == null) {
             group(Kind.NOT_ANSWERED, waiting + "no leader is known to send it to (last refusal: " + last + ").");
         } else if (asked != null) {
             group(
                     Kind.NOT_ANSWERED,
-                    waiting + "it was sent to " + asked + ", which has not answered. Let " + gateway.leader()
-                            + " explain itself.");
+                    waiting + "it was sent to " + asked + ", which has not responded. Call explain()"
+                            + " on " + gateway.leader()
+                            + ".");
         } else {
-            group(Kind.NOT_ANSWERED, waiting + "it is to be sent to " + gateway.leader() + ", behind others.");
+            group(Kind.NOT_ANSWERED, waiting + "it is queued for " + gateway.leader() + " behind other requests.");
         }
     }
 
     // ---- the group
 
-    private void follows(View election, LogView log, String leader) {
+    private void checkFollower(View election, LogView log, String leader) {
         long waited = election.health().commit();
         if (waited >= STILL_TIMEOUTS * replies.timeoutNanos() && log.last().index() > log.commit()) {
             group(
                     Kind.NOT_COMMITTED,
                     String.format(
                             Locale.ROOT,
-                            "The log of this node ends at %,d, and for %s nothing beyond %,d is known to be committed;"
-                                    + " %s leads and knows why: let it explain itself.",
+                            "This node's log ends at index %,d, but for %s nothing after index %,d is known to be"
+                                    + " committed. Call explain() on the leader, %s, for the reason.",
                             log.last().index(),
                             seconds(waited),
                             log.commit(),
@@ -266,18 +269,18 @@ public final class Explainer {
         }
     }
 
-    private void leads(View election, LogView log, LogView.Leading leading) {
-        List<FollowerExplainer> words = new ArrayList<>();
+    private void checkLeader(View election, LogView log, LogView.Leading leading) {
+        List<FollowerExplainer> explainers = new ArrayList<>();
         for (FollowerView follower : leading.followers()) {
-            words.add(new FollowerExplainer(
+            explainers.add(new FollowerExplainer(
                     follower, heard(election, follower.peer()), log, served(follower.peer()), replies.timeoutNanos()));
         }
         if (leading.waits() != null && election.health().commit() >= replies.timeoutNanos()) {
             String sentence =
-                    new CommitExplainer(replies.node(), leading.waits(), election.health(), log, words).sentence();
+                    new CommitExplainer(replies.node(), leading.waits(), election.health(), log, explainers).sentence();
             group(Kind.NOT_COMMITTED, sentence);
         }
-        for (FollowerExplainer one : words) {
+        for (FollowerExplainer one : explainers) {
             String sentence = one.sentence();
             String node = one.follower().peer().node();
             if (sentence != null
@@ -291,7 +294,7 @@ public final class Explainer {
             group(Kind.MEMBERS_CHANGING, leading.change());
         }
         if (leading.handOver() != null) {
-            group(Kind.HANDING_OVER, "Leadership is being handed over: " + leading.handOver());
+            group(Kind.HANDING_OVER, "A leadership transfer is in progress: " + leading.handOver());
         }
         room(log, leading);
     }
@@ -305,9 +308,9 @@ public final class Explainer {
                 Kind.OVERLOADED,
                 String.format(
                         Locale.ROOT,
-                        "This leader refused commands %s ago: its log holds %,d bytes and %,d wait to be appended, of"
-                                + " %s (%,d). Room comes with what is applied and in a snapshot"
-                                + " (that ends at %,d of %,d); ask less, or raise the bound.",
+                        "This leader refused commands %s ago: its log holds %,d bytes and %,d more are queued, and"
+                                + " the limit is %s (%,d). Space is freed once entries are applied and covered by a"
+                                + " snapshot (the latest is at index %,d of %,d). Reduce the load, or raise the limit.",
                         seconds(leading.refused()),
                         room.bytes(),
                         room.queued(),
@@ -329,7 +332,7 @@ public final class Explainer {
         return snapshots == null ? null : snapshots.servedTo(peer).orElse(null);
     }
 
-    // ---- words
+    // ---- summary and findings
 
     private String summary() {
         if (replies.down() != null) {
@@ -339,17 +342,17 @@ public final class Explainer {
         View election = replies.election();
         LogView log = replies.log();
         StatusPart.OfMachine machine = replies.machine();
-        String leads = election == null
-                ? "Who leads is not known"
+        String leader = election == null
+                ? "The leader is unknown"
                 : election.leader() == null
-                        ? "Nobody is known to lead term " + election.term()
-                        : election.leader() + " leads term " + election.term();
+                        ? "No leader is known in term " + election.term()
+                        : election.leader() + " is the leader in term " + election.term();
         return log == null
-                ? leads + "."
+                ? leader + "."
                 : String.format(
                         Locale.ROOT,
-                        "%s; the log of %s ends at %,d, is committed up to %,d and applied up to %s.%s",
-                        leads,
+                        "%s; the log of %s ends at index %,d, is committed up to %,d and applied up to %s.%s",
+                        leader,
                         replies.node(),
                         log.last().index(),
                         log.commit(),

@@ -9,12 +9,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says in words why a member does not hold the whole log, from what its leader's Election and Log know of it.
+ * Explains why a member lags behind the leader's log, from what the leader's Election and Log actors know about it.
  *
- * @param follower what Log knows
- * @param heard what heartbeats tell, or null if Election does not know the member yet
+ * @param follower the member's replication progress
+ * @param heard the member's heartbeat status, or null if Election does not know the member yet
  * @param log the leader's own log
- * @param served what it is known to have of the snapshot that it pulls from here, or null if it pulls none
+ * @param served the progress of its snapshot download from this node, or null if there is none
  * @param timeout T in nanoseconds
  */
 record FollowerExplainer(
@@ -23,39 +23,42 @@ record FollowerExplainer(
         LogView log,
         @Nullable Served served,
         long timeout) {
-    /** Each live member answers a heartbeat each T/10, and a silent one is sent one each T/2. */
+    /** A live member answers a heartbeat every T/10, and an unresponsive one is sent one every T/2. */
     static final long SILENT_TIMEOUTS = 3;
-    /** An idle Log is spoken to each 2 T; one that is busy answers when its disk has. */
+    /** An idle Log actor is contacted every 2 T; a busy one responds when its disk write completes. */
     static final long LOG_SILENT_TIMEOUTS = 5;
-    /** After so many time-outs without progress something is wrong. */
+    /** The number of election timeouts without progress that counts as a stall. */
     static final long STILL_TIMEOUTS = 4;
-    /** Whoever lacks less and moves is as good as level. */
+    /** A member that is advancing and lags by fewer entries counts as caught up. */
     static final long BEHIND_ENTRIES = 1_000;
 
-    /** What is wrong, with the values, beginning with the member's name; or null. */
+    /** Returns the problem, beginning with the member's name, or null if there is none. */
     @Nullable
     String reason() {
         String name = follower.peer().node();
         long end = log.last().index();
         if (follower.feeding() == Feeding.DAMAGED) {
-            return name + " has lost entries that it had acknowledged, so it is neither fed nor counted in this term";
+            return name + " has lost entries that it had acknowledged, so the leader neither replicates to it nor"
+                    + " counts it toward a quorum in this term";
         }
         if (silence() >= SILENT_TIMEOUTS * timeout) {
             return follower.answered()
                     ? String.format(
                             Locale.ROOT,
-                            "%s has not answered for %s and is known to hold the log up to %,d of %,d",
+                            "%s has not responded for %s and is known to have the log up to index %,d of %,d",
                             name,
                             seconds(silence()),
                             follower.match(),
                             end)
-                    : name + " has not answered since this node speaks to it, for " + seconds(silence());
+                    : name + " has not responded since this node began contacting it " + seconds(silence()) + " ago";
         }
         if (follower.silence() >= LOG_SILENT_TIMEOUTS * timeout) {
-            return name + " answers heartbeats, but its Log has not answered for " + seconds(follower.silence());
+            return name + " responds to heartbeats, but its Log actor has not responded for "
+                    + seconds(follower.silence());
         }
         if (heard != null && !heard.well()) {
-            return name + " answers, and says that it is being stopped, or that its own disk, Log or fold hangs";
+            return name + " responds, but reports that it is shutting down or that its disk, Log actor or fold is"
+                    + " stalled";
         }
         return follower.match() >= end ? null : lagging(name, end);
     }
@@ -66,19 +69,19 @@ record FollowerExplainer(
             case OFFERED ->
                 String.format(
                         Locale.ROOT,
-                        "%s was offered the snapshot that ends at %,d, and has not begun to pull it",
+                        "%s was offered the snapshot at index %,d, but has not started to download it",
                         name,
                         log.snapshot());
-            case PULLS -> pulling(name, end);
+            case PULLS -> downloading(name, end);
             default -> slow(name, end);
         };
     }
 
-    private String pulling(String name, long end) {
+    private String downloading(String name, long end) {
         if (served == null) {
             return String.format(
                     Locale.ROOT,
-                    "%s pulls or installs a snapshot; this node's ends at %,d of %,d",
+                    "%s is downloading or installing a snapshot; this node's snapshot is at index %,d of %,d",
                     name,
                     log.snapshot(),
                     end);
@@ -86,14 +89,14 @@ record FollowerExplainer(
         return served.received() == served.size()
                 ? String.format(
                         Locale.ROOT,
-                        "%s has all %,d bytes of the snapshot that ends at %,d of %,d and puts it in place",
+                        "%s has received all %,d bytes of the snapshot at index %,d of %,d and is installing it",
                         name,
                         served.size(),
                         served.index(),
                         end)
                 : String.format(
                         Locale.ROOT,
-                        "%s pulls the snapshot that ends at %,d of %,d and has %s",
+                        "%s is downloading the snapshot at index %,d of %,d and has %s",
                         name,
                         served.index(),
                         end,
@@ -105,7 +108,7 @@ record FollowerExplainer(
         if (follower.stillness() >= STILL_TIMEOUTS * timeout) {
             return String.format(
                     Locale.ROOT,
-                    "%s answers, but has come no further than %,d of %,d for %s",
+                    "%s responds, but has been stuck at index %,d of %,d for %s",
                     name,
                     match,
                     end,
@@ -114,38 +117,38 @@ record FollowerExplainer(
         return end - match < BEHIND_ENTRIES
                 ? null
                 : String.format(
-                        Locale.ROOT, "%s holds the log up to %,d of %,d, and is coming closer", name, match, end);
+                        Locale.ROOT, "%s has the log up to index %,d of %,d and is catching up", name, match, end);
     }
 
-    /** The reason with the way out, or null if there is none. */
+    /** Returns the problem and its remedy, or null if there is no problem. */
     @Nullable
     String sentence() {
         String reason = reason();
-        return reason == null ? null : reason + wayOut();
+        return reason == null ? null : reason + remedy();
     }
 
-    private String wayOut() {
+    private String remedy() {
         if (follower.feeding() == Feeding.DAMAGED) {
-            return ". Stop it, empty its data folder and let it join anew.";
+            return ". Stop it, empty its data directory, restart it and call Membership.replace for it.";
         }
         if (silence() >= SILENT_TIMEOUTS * timeout) {
-            return ". See that it runs with this group and can be reached from here.";
+            return ". Check that it is running, has started this group and is reachable from this node.";
         }
         if (follower.silence() >= LOG_SILENT_TIMEOUTS * timeout || (heard != null && !heard.well())) {
-            return ". Look at its disk, and let it explain itself.";
+            return ". Check its disk, and call explain() on it.";
         }
         return switch (follower.feeding()) {
-            case LACKS -> ". It has to wait until this node has a snapshot again; request one.";
-            case OFFERED -> ". Look at its log for the reason.";
-            case PULLS -> ". Give it time; if it takes too long, look at the network and at its disk.";
+            case LACKS -> ". It cannot catch up until this node has a snapshot; call requestSnapshot() on this node.";
+            case OFFERED -> ". Check that node's log output for the reason.";
+            case PULLS -> ". Wait; if it takes too long, check the network and its disk.";
             default ->
                 follower.stillness() >= STILL_TIMEOUTS * timeout
-                        ? ". Look at its disk, and let it explain itself."
-                        : ". Give it time; if the gap grows, ask less or give it a faster disk.";
+                        ? ". Check its disk, and call explain() on it."
+                        : ". Wait; if the gap grows, reduce the load or give it a faster disk.";
         };
     }
 
-    /** Nobody of the member has been heard for so long. */
+    /** The time since any actor of the member last responded. */
     private long silence() {
         return heard == null ? follower.silence() : Math.min(follower.silence(), heard.silence());
     }

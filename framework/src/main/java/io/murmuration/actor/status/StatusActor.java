@@ -16,9 +16,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Gathers what Election, Log, Machine and Snapshots say of themselves, for one {@link io.murmuration.Status} or
- * {@link io.murmuration.Explanation}, and stops. It answers with what is there after {@link StatusReplies#TIMEOUT},
- * since either is asked for when something hangs.
+ * Collects the status of the Election, Log, Machine and Snapshots actors for one {@link io.murmuration.Status} or
+ * {@link io.murmuration.Explanation}, then stops. After {@link StatusReplies#TIMEOUT} it returns the replies that it
+ * has, because status is needed most when an actor is stuck.
  */
 public final class StatusActor extends AbstractBehavior<Object> {
     private static final Object TOO_LATE = "too late";
@@ -32,7 +32,7 @@ public final class StatusActor extends AbstractBehavior<Object> {
         this.answer = answer;
     }
 
-    /** Asks the four; where they run, since all others' threads may be what hangs. */
+    /** Queries the four actors. Runs on the parent's dispatcher, because other thread pools may be blocked. */
     public static void spawn(
             ActorContext<?> parent,
             StatusReplies replies,

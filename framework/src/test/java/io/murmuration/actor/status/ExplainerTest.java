@@ -31,8 +31,8 @@ class ExplainerTest {
 
         assertThat(well.explained().findings()).isEmpty();
         assertThat(well.explained().words())
-                .isEqualTo("All that n1 knows of is well: n1 leads term 1; the log of n1 ends at 4, is committed up to"
-                        + " 4 and applied up to 4.");
+                .isEqualTo("All that n1 knows of is well: n1 is the leader in term 1; the log of n1 ends at index 4,"
+                        + " is committed up to 4 and applied up to 4.");
     }
 
     @Test
@@ -58,8 +58,8 @@ class ExplainerTest {
                 .containsExactly(new Finding(
                         Kind.MEMBER_BEHIND,
                         "n3",
-                        "n3 has not answered for 2.0 s and is known to hold the log up to 1 of 3."
-                                + " See that it runs with this group and can be reached from here."));
+                        "n3 has not responded for 2.0 s and is known to have the log up to index 1 of 3. Check that"
+                                + " it is running, has started this group and is reachable from this node."));
     }
 
     @Test
@@ -69,7 +69,8 @@ class ExplainerTest {
         situation.runs(T.multipliedBy(10));
 
         assertThat(situation.sentence(Kind.MEMBER_BEHIND))
-                .matches("n5 has not answered since this node speaks to it, for \\d\\.\\d s\\. See that it runs.*");
+                .matches("n5 has not responded since this node began contacting it \\d\\.\\d s ago\\. Check that it"
+                        + " is running.*");
     }
 
     @Test
@@ -83,7 +84,7 @@ class ExplainerTest {
             assertThat(finding.sentence())
                     .matches("n2, n3 and n4 have not answered for \\d\\.\\d s; a majority of 5 is needed\\.");
         });
-        assertThat(situation.explained().summary()).startsWith("Nobody is known to lead term ");
+        assertThat(situation.explained().summary()).startsWith("No leader is known in term ");
     }
 
     @Test
@@ -97,13 +98,16 @@ class ExplainerTest {
         situation.runs(T.multipliedBy(4));
 
         assertThat(soon)
-                .containsExactly("Index 2 of term 1 is not committed, and nothing was for 1.0 s: n1 and n2 hold it"
-                        + " durably, and 3 of n1, n2, n3, n4 and n5 must. n3 answers and is being sent it;"
-                        + " n4 answers and is being sent it; n5 answers and is being sent it.");
+                .containsExactly("Index 2 of term 1 is not committed, and the commit index has not advanced for 1.0"
+                        + " s: the entry is durable on n1 and n2, and a quorum needs 3 of n1, n2, n3, n4 and n5. n3"
+                        + " is responding, and replication to it is in progress; n4 is responding, and replication to"
+                        + " it is in progress; n5 is responding, and replication to it is in progress.");
         assertThat(situation.sentence(Kind.NOT_COMMITTED))
-                .contains("n1 and n2 hold it durably", "n5 answers heartbeats, but its Log has not answered for 3.");
+                .contains(
+                        "durable on n1 and n2,",
+                        "n5 responds to heartbeats, but its Log actor has not responded" + " for 3.");
         assertThat(situation.sentences(Kind.MEMBER_BEHIND))
-                .anyMatch(sentence -> sentence.endsWith("Look at its disk, and let it explain itself."));
+                .anyMatch(sentence -> sentence.endsWith("Check its disk, and call explain() on it."));
     }
 
     @Test
@@ -117,8 +121,8 @@ class ExplainerTest {
         situation.runs(T.multipliedBy(2));
 
         assertThat(situation.sentence(Kind.NOT_COMMITTED))
-                .matches("The log of this node ends at 2, and for 2\\.\\d s nothing beyond 1 is known to be committed;"
-                        + " n2 leads and knows why: let it explain itself\\.");
+                .matches("This node's log ends at index 2, but for 2\\.\\d s nothing after index 1 is known to be"
+                        + " committed\\. Call explain\\(\\) on the leader, n2, for the reason\\.");
     }
 
     @Test
@@ -149,7 +153,7 @@ class ExplainerTest {
         situation.runs(T.multipliedBy(2));
 
         assertThat(situation.sentence(Kind.NOT_COMMITTED))
-                .contains("n4 and n5 hold it durably", "n1, this node, has waited for its own disk for 1.0 s");
+                .contains("durable on n4 and n5,", "n1, this node, has waited for its own disk for 1.0 s");
     }
 
     @Test
@@ -160,7 +164,7 @@ class ExplainerTest {
         situation.runs(T.multipliedBy(2));
 
         assertThat(situation.sentence(Kind.NOT_COMMITTED))
-                .contains("3 of n1, n2, n3 and n4 and 3 of n1, n2, n3, n4 and n5 must while the members change");
+                .contains("3 of n1, n2, n3 and n4 and 3 of n1, n2, n3, n4 and n5 during the membership change");
         assertThat(situation.sentence(Kind.MEMBERS_CHANGING))
                 .isEqualTo("To remove n5: Waits until a majority of the new members (n1, n2, n3, n4) and one"
                         + " of the old (n1, n2, n3, n4, n5) holds index 2.");
@@ -182,7 +186,7 @@ class ExplainerTest {
         situation.orders(new Order.HandOver("n2"));
 
         assertThat(situation.sentence(Kind.HANDING_OVER))
-                .isEqualTo("Leadership is being handed over: It is being found out who can take over.");
+                .isEqualTo("A leadership transfer is in progress: It is being found out who can take over.");
     }
 
     @Test
@@ -193,8 +197,8 @@ class ExplainerTest {
         situation.runs(T.multipliedBy(4));
 
         assertThat(situation.sentence(Kind.STALLED))
-                .isEqualTo("This node's disk has finished no write for 2.0 s: the log is durable up to 1 of 2."
-                        + " Look at its disk.");
+                .isEqualTo("This node's disk has completed no write for 2.0 s: the log is durable up to index 1 of 2."
+                        + " Check the disk.");
     }
 
     @Test
@@ -204,7 +208,7 @@ class ExplainerTest {
         situation.runs(T.multipliedBy(5));
 
         assertThat(situation.sentence(Kind.STALLED))
-                .matches("This node's Log has not answered for 2\\.\\d s: .* Look at this process\\.");
+                .matches("This node's Log actor has not responded for 2\\.\\d s: .* take a thread dump\\.");
     }
 
     @Test
@@ -215,8 +219,8 @@ class ExplainerTest {
         situation.runs(T.multipliedBy(5));
 
         assertThat(situation.sentence(Kind.NOT_APPLIED))
-                .matches("Index 2 is committed, but this node has applied nothing beyond 1 for 2\\.\\d s: a fold"
-                        + " hangs.*");
+                .matches("Index 2 is committed, but this node has applied nothing after index 1 for 2\\.\\d s: a fold"
+                        + " or a read is stuck.*");
     }
 
     @Test
@@ -226,8 +230,8 @@ class ExplainerTest {
         situation.proposes(1_000, 8);
 
         assertThat(situation.sentence(Kind.NOT_APPLIED))
-                .isEqualTo("This node has applied 1 of 1,001 committed entries, and goes on. Give it time; if the"
-                        + " gap grows, its folds are too slow for the load.");
+                .isEqualTo("This node has applied 1 of 1,001 committed entries and is catching up. Wait; if the gap"
+                        + " grows, its folds are too slow for the load.");
     }
 
     @Test
@@ -244,8 +248,9 @@ class ExplainerTest {
         situation.leader().receive(Logs.peer("n3"), new LogRpc.Matched(1, 1, 999), situation.now);
 
         assertThat(situation.sentence(Kind.MEMBER_BEHIND))
-                .isEqualTo("n3 has lost entries that it had acknowledged, so it is neither fed nor counted in"
-                        + " this term. Stop it, empty its data folder and let it join anew.");
+                .isEqualTo("n3 has lost entries that it had acknowledged, so the leader neither replicates to it nor"
+                        + " counts it toward a quorum in this term. Stop it, empty its data directory, restart it and"
+                        + " call Membership.replace for it.");
     }
 
     @Test
@@ -255,8 +260,8 @@ class ExplainerTest {
         situation.runs(T);
 
         assertThat(situation.sentence(Kind.MEMBER_BEHIND))
-                .isEqualTo("n4 answers, and says that it is being stopped, or that its own disk, Log or fold hangs."
-                        + " Look at its disk, and let it explain itself.");
+                .isEqualTo("n4 responds, but reports that it is shutting down or that its disk, Log actor or fold is"
+                        + " stalled. Check its disk, and call explain() on it.");
     }
 
     @Test
@@ -276,18 +281,19 @@ class ExplainerTest {
         situation.runs(T.multipliedBy(2));
 
         assertThat(offered)
-                .isEqualTo("n3 was offered the snapshot that ends at 4, and has not begun to pull it."
-                        + " Look at its log for the reason.");
+                .isEqualTo("n3 was offered the snapshot at index 4, but has not started to download it. Check that"
+                        + " node's log output for the reason.");
         assertThat(pulls)
-                .isEqualTo("n3 pulls the snapshot that ends at 4 of 6 and has 0 of 4,711 bytes (0 %)."
-                        + " Give it time; if it takes too long, look at the network and at its disk.");
+                .isEqualTo("n3 is downloading the snapshot at index 4 of 6 and has 0 of 4,711 bytes (0 %). Wait; if"
+                        + " it takes too long, check the network and its disk.");
         assertThat(pullsMore)
-                .startsWith("n3 pulls the snapshot that ends at 4 of 6 and has 2,000 of 4,711 bytes (42 %). Give");
+                .startsWith("n3 is downloading the snapshot at index 4 of 6 and has 2,000 of 4,711 bytes (42 %). Wait");
         assertThat(installs)
-                .startsWith("n3 has all 4,711 bytes of the snapshot that ends at 4 of 6 and puts it in place. Give it");
+                .startsWith("n3 has received all 4,711 bytes of the snapshot at index 4 of 6 and is installing it."
+                        + " Wait");
         assertThat(situation.sentence(Kind.MEMBER_BEHIND))
-                .isEqualTo("n3 needs entries that this node no longer has, and there is no snapshot to offer."
-                        + " It has to wait until this node has a snapshot again; request one.");
+                .isEqualTo("n3 needs entries that this node no longer has, and there is no snapshot to offer. It"
+                        + " cannot catch up until this node has a snapshot; call requestSnapshot() on this node.");
     }
 
     @Test
@@ -299,7 +305,8 @@ class ExplainerTest {
         transfer.begins();
 
         assertThat(situation.sentence(Kind.MEMBER_BEHIND))
-                .startsWith("n3 pulls or installs a snapshot; this node's ends at 4 of 6. Give it time;");
+                .startsWith("n3 is downloading or installing a snapshot; this node's snapshot is at index 4 of 6."
+                        + " Wait;");
     }
 
     /** The leader has nothing any more of what the member lacks, but this snapshot. */
@@ -335,15 +342,15 @@ class ExplainerTest {
         transfer.passes(3);
 
         assertThat(pulls)
-                .isEqualTo("This node pulls the snapshot that ends at 4 from n2 and has 2,000 of 4,711 bytes (42 %)."
-                        + " Give it time.");
+                .isEqualTo("This node is downloading the snapshot at index 4 from n2 and has 2,000 of 4,711 bytes (42"
+                        + " %). Wait for the download to finish.");
         assertThat(stands)
-                .isEqualTo("This node pulls the snapshot that ends at 4 from n2 and has 2,000 of 4,711 bytes (42 %),"
-                        + " but nothing has come for 2.0 s. See that n2 runs and can be reached; if it stays away,"
-                        + " another one is pulled.");
+                .isEqualTo("This node is downloading the snapshot at index 4 from n2 and has 2,000 of 4,711 bytes (42"
+                        + " %), but has received nothing for 2.0 s. Check that n2 is running and reachable. If it"
+                        + " stays unavailable, this node downloads another snapshot.");
         assertThat(pulled(situation, transfer))
-                .isEqualTo("This node has all 4,711 bytes of the snapshot that ends at 4 and puts it in place."
-                        + " Give it time; if it takes too long, look at its disk.");
+                .isEqualTo("This node has received all 4,711 bytes of the snapshot at index 4 and is installing it."
+                        + " Wait; if it takes too long, check the disk.");
     }
 
     private static String pulled(Situation situation, Transfer transfer) {
@@ -364,10 +371,10 @@ class ExplainerTest {
         situation.runs(T.multipliedBy(4));
 
         assertThat(soon)
-                .contains("n3 holds the log up to 1 of 1,501, and is coming closer."
-                        + " Give it time; if the gap grows, ask less or give it a faster disk.");
+                .contains("n3 has the log up to index 1 of 1,501 and is catching up. Wait; if the gap grows, reduce"
+                        + " the load or give it a faster disk.");
         assertThat(situation.sentences(Kind.MEMBER_BEHIND))
-                .anyMatch(sentence -> sentence.startsWith("n3 answers, but has come no further than 1 of 1,501 for"));
+                .anyMatch(sentence -> sentence.startsWith("n3 responds, but has been stuck at index 1 of 1,501 for"));
     }
 
     @Test
@@ -403,18 +410,18 @@ class ExplainerTest {
 
         situation.gateway = client.view(asked + T.toNanos());
         assertThat(situation.sentence(Kind.NOT_ANSWERED))
-                .isEqualTo("Commands that were asked on this node wait (1 of 24 bytes), the oldest for 0.5 s:"
-                        + " no leader is known to send it to (last refusal: none).");
+                .isEqualTo("Commands are pending on this node (count 1, 24 bytes), the oldest for 0.5 s: no leader is"
+                        + " known to send it to (last refusal: none).");
 
         List<Effect> opening = client.leaderIs(1, "n2", asked);
         situation.gateway = client.view(asked + T.toNanos());
-        assertThat(situation.sentence(Kind.NOT_ANSWERED)).endsWith("it is to be sent to n2, behind others.");
+        assertThat(situation.sentence(Kind.NOT_ANSWERED)).endsWith("it is queued for n2 behind other requests.");
 
         ClientRpc.Open open = (ClientRpc.Open) said(opening);
         List<Effect> sent = client.received("n2", new ClientRpc.Opened(open.life(), 9), asked);
         situation.gateway = client.view(asked + T.toNanos());
         assertThat(situation.sentence(Kind.NOT_ANSWERED))
-                .endsWith("it was sent to n2, which has not answered. Let n2 explain itself.");
+                .endsWith("it was sent to n2, which has not responded. Call explain() on n2.");
 
         ClientRpc.Propose propose = (ClientRpc.Propose) said(sent);
         client.received(
@@ -423,7 +430,7 @@ class ExplainerTest {
                         propose.life(), propose.batch(), List.of(1L), ClientRpc.Refusal.OVERLOADED, "n2", true),
                 asked);
         situation.gateway = client.view(asked + T.toNanos());
-        assertThat(situation.sentence(Kind.OVERLOADED)).contains("the leader has no room for it (last refusal: ");
+        assertThat(situation.sentence(Kind.OVERLOADED)).contains("the leader is overloaded (last refusal: ");
     }
 
     private static ClientRpc said(List<Effect> effects) {
