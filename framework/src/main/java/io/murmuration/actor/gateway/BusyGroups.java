@@ -6,7 +6,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
-/** Counts the Gateways of a node that have commands under way. Thread-safe. */
+/** Counts the Gateways of a node that have commands in flight. Thread-safe. */
 public final class BusyGroups implements Crowd, Extension {
     public static final String KEY = "murmuration.gather-from-groups";
 
@@ -16,12 +16,12 @@ public final class BusyGroups implements Crowd, Extension {
     BusyGroups(int denseFrom) {
         if (denseFrom < 0) {
             throw new IllegalArgumentException(
-                    KEY + " is " + denseFrom + "; it must be a number of groups, or 0 for never.");
+                    KEY + " is " + denseFrom + "; it must be a positive number of groups, or 0 to disable gathering.");
         }
         this.denseFrom = denseFrom;
     }
 
-    /** The node's. */
+    /** Returns the node's instance. */
     public static BusyGroups of(ActorSystem<?> system) {
         return system.registerExtension(Id.INSTANCE);
     }

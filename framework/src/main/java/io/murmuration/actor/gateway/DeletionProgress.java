@@ -3,11 +3,11 @@ package io.murmuration.actor.gateway;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How the deletion of its group reaches the callers of a replica. Thread-safe.
+ * Notifies the callers of a replica of the stages of its group's deletion. Thread-safe.
  *
  * @param committed completed before requests fail because of the deletion
- * @param erased completed when this node's data is gone, or with the reason why some remains
- * @param ended completed likewise, once the group has stopped on this node and its name is free
+ * @param erased completed when this node's data is erased, or failed with the reason why some remains
+ * @param ended completed like {@code erased}, once the group has stopped on this node and its name is free
  */
 public record DeletionProgress(
         CompletableFuture<Void> committed, CompletableFuture<Void> erased, CompletableFuture<Void> ended) {
@@ -20,7 +20,7 @@ public record DeletionProgress(
         return "The group " + group + " was deleted. To use its name again, call Murmuration.create on its nodes.";
     }
 
-    /** The group has stopped on this node. */
+    /** Called when the group has stopped on this node. */
     public void end() {
         var unused = erased.whenComplete((done, failure) -> {
             if (failure == null) {

@@ -21,7 +21,7 @@ final class DeletionRequest {
     private static final long POLL_MILLIS = 50;
 
     private final GatewayHandle handle;
-    private final BiFunction<Order, Duration, CompletionStage<?>> orders;
+    private final BiFunction<Order, Duration, CompletionStage<?>> adminRequests;
     private final Executor callers;
     private final long deadline;
     private final long activatedBy;
@@ -29,40 +29,45 @@ final class DeletionRequest {
 
     private DeletionRequest(
             GatewayHandle handle,
-            BiFunction<Order, Duration, CompletionStage<?>> orders,
+            BiFunction<Order, Duration, CompletionStage<?>> adminRequests,
             Executor callers,
             Duration timeout,
-            Duration patience) {
+            Duration activationTimeout) {
         this.handle = handle;
-        this.orders = orders;
+        this.adminRequests = adminRequests;
         this.callers = callers;
         long now = System.nanoTime();
         this.deadline = now + TimeUnit.NANOSECONDS.convert(timeout);
         this.activatedBy =
-                now + Math.min(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS.convert(patience));
+                now + Math.min(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS.convert(activationTimeout));
     }
 
     static CompletionStage<Void> submit(
             GatewayHandle handle,
             GroupSettings settings,
-            BiFunction<Order, Duration, CompletionStage<?>> orders,
+            BiFunction<Order, Duration, CompletionStage<?>> adminRequests,
             Executor callers,
             Duration timeout) {
-        Duration patience = settings.featureLevelMax() < FeatureLevel.LINEAGE ? Duration.ZERO : settings.askTimeout();
-        DeletionRequest request = new DeletionRequest(handle, orders, callers, timeout, patience);
+        Duration activationTimeout =
+                settings.featureLevelMax() < FeatureLevel.LINEAGE ? Duration.ZERO : settings.askTimeout();
+        DeletionRequest request = new DeletionRequest(handle, adminRequests, callers, timeout, activationTimeout);
         var unused = handle.deletion().ended().whenCompleteAsync((done, failure) -> request.end(failure), callers);
         request.sendWhenActive();
         return request.result.minimalCompletionStage();
     }
 
-    /** A leader of an older build cannot read the request. A new group needs a moment to activate the level. */
+    /**
+     * Waits for the feature level, because a leader of an older build cannot read the request. A new group needs a
+     * moment to activate the level.
+     */
     private void sendWhenActive() {
         long now = System.nanoTime();
         if (handle.deletion().committed().isDone()) {
             return;
         }
         if (handle.featureLevel().getAsInt() >= FeatureLevel.LINEAGE) {
-            var unused = orders.apply(new Order.DeleteGroup(), Duration.ofNanos(Math.max(1, deadline - now)))
+            var unused = adminRequests
+                    .apply(new Order.DeleteGroup(), Duration.ofNanos(Math.max(1, deadline - now)))
                     .whenComplete((never, failure) -> {
                         if (!handle.deletion().committed().isDone()) {
                             end(failure);
@@ -70,8 +75,8 @@ final class DeletionRequest {
                     });
         } else if (Deadline.due(activatedBy, now)) {
             end(new DeclinedException("A group can be deleted once feature level " + FeatureLevel.LINEAGE
-                    + " is active, and this replica does not know it to be."
-                    + " See explain() on this node and on the leader."));
+                    + " is active, and this replica has not seen its activation. Call explain() on this node and on"
+                    + " the leader."));
         } else {
             CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, callers)
                     .execute(this::sendWhenActive);

@@ -7,7 +7,7 @@ import io.murmuration.machine.Query;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The face of a {@link Gateway} on a node without a replica. Thread-safe. */
+/** Implements {@link GroupClient} on top of a {@link Gateway}, for a node without a replica. Thread-safe. */
 public final class GatewayClient implements GroupClient {
     private final String group;
     private final RequestSubmitter submitter;

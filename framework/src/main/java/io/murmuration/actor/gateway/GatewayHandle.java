@@ -7,13 +7,13 @@ import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * How callers on this node reach a Gateway.
+ * Gives callers on this node access to a Gateway.
  *
  * @param gateway the Gateway
- * @param stopped completed with the reason, a sentence, when it has stopped and all that it had read has been failed:
- *     nobody reads what is still in its mailbox then. On its thread
+ * @param stopped completed on the Gateway's thread with the reason, as a sentence, once it has stopped and failed every
+ *     request that it had received. Messages still in its mailbox are never processed
  * @param featureLevel the level that this node knows to be active in the group
- * @param deletion tells of the group's deletion
+ * @param deletion the progress of the group's deletion
  */
 public record GatewayHandle(
         ActorRef<GatewayMessage> gateway,
@@ -21,7 +21,7 @@ public record GatewayHandle(
         IntSupplier featureLevel,
         DeletionProgress deletion) {
 
-    /** For a node without a replica, which is not told the level. */
+    /** For a node without a replica, which does not learn the feature level. */
     public GatewayHandle(ActorRef<GatewayMessage> gateway, CompletionStage<String> stopped) {
         this(gateway, stopped, () -> FeatureLevel.BASE, new DeletionProgress());
     }

@@ -9,39 +9,39 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/** What callers hold to change the members: checks what they say, and passes it on as an {@link Order}. */
+/** Implements {@link Membership}: validates the node names and submits each change as an {@link Order}. */
 final class GatewayMembership implements Membership {
-    private final BiFunction<Order, Duration, CompletionStage<MembersView>> orders;
+    private final BiFunction<Order, Duration, CompletionStage<MembersView>> adminRequests;
 
-    GatewayMembership(BiFunction<Order, Duration, CompletionStage<MembersView>> orders) {
-        this.orders = orders;
+    GatewayMembership(BiFunction<Order, Duration, CompletionStage<MembersView>> adminRequests) {
+        this.adminRequests = adminRequests;
     }
 
     @Override
     public CompletionStage<MembersView> add(Collection<String> nodes, Duration timeout) {
-        return orders.apply(new Order.AddMembers(names(nodes)), timeout);
+        return adminRequests.apply(new Order.AddMembers(names(nodes)), timeout);
     }
 
     @Override
     public CompletionStage<MembersView> remove(Collection<String> nodes, Duration timeout) {
-        return orders.apply(new Order.RemoveMembers(names(nodes)), timeout);
+        return adminRequests.apply(new Order.RemoveMembers(names(nodes)), timeout);
     }
 
     @Override
     public CompletionStage<MembersView> replace(String node, Duration timeout) {
-        return orders.apply(new Order.ReplaceMember(names(List.of(node)).get(0)), timeout);
+        return adminRequests.apply(new Order.ReplaceMember(names(List.of(node)).get(0)), timeout);
     }
 
     @Override
     public CompletionStage<MembersView> set(Collection<String> nodes, Duration timeout) {
-        return orders.apply(new Order.SetMembers(names(nodes)), timeout);
+        return adminRequests.apply(new Order.SetMembers(names(nodes)), timeout);
     }
 
     private static List<String> names(Collection<String> nodes) {
         List<String> names = nodes.stream().sorted().distinct().toList();
         if (names.isEmpty() || names.stream().anyMatch(String::isBlank)) {
-            throw new IllegalArgumentException("Nodes are named as in murmuration.node, and at least one must be given,"
-                    + " but these are " + nodes + ".");
+            throw new IllegalArgumentException("Give at least one node name, as in murmuration.node, and no blank"
+                    + " ones. The names given were " + nodes + ".");
         }
         return names;
     }

@@ -39,24 +39,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The face of a {@link Gateway} on a node with a replica. Thread-safe.
+ * Implements {@link Replica} on top of a {@link Gateway}, for a node with a replica. Thread-safe.
  *
  * @param <S> the type of the state
  */
 public final class GatewayReplica<S> implements Replica<S> {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayReplica.class);
 
-    /** Not the JDK's timer of all futures, which runs the application's continuations and may be blocked by one. */
+    /** The JDK's shared timer for futures is unsuitable: it runs application callbacks, which may block it. */
     private static final ScheduledExecutorService TIMER = timer();
 
     private final String group;
     private final ActorRef<GatewayMessage> gateway;
-    private final QueryEvaluator answering;
+    private final QueryEvaluator evaluator;
     private final RequestSubmitter submitter;
     private final GatewayHandle handle;
     private final GroupSettings settings;
     private final WatchStreams<S> streams;
-    private final Executor elsewhere;
+    private final Executor callerExecutor;
     private final Codec codec;
     private final AtomicBoolean warnedOfSharing = new AtomicBoolean();
 
@@ -66,14 +66,14 @@ public final class GatewayReplica<S> implements Replica<S> {
             StateMachine<S> machine,
             Codec codec,
             GroupSettings settings,
-            Executor elsewhere) {
+            Executor callerExecutor) {
         this.group = group;
         this.gateway = handle.gateway();
         this.handle = handle;
-        this.answering = new QueryEvaluator(group, machine);
-        this.submitter = new RequestSubmitter(group, handle, machine.commands(), codec, settings, elsewhere);
+        this.evaluator = new QueryEvaluator(group, machine);
+        this.submitter = new RequestSubmitter(group, handle, machine.commands(), codec, settings, callerExecutor);
         this.settings = settings;
-        this.elsewhere = elsewhere;
+        this.callerExecutor = callerExecutor;
         this.codec = codec;
         this.streams = new WatchStreams<>(group, gateway, settings.watchBytesMax());
         handle.stopped().thenAccept(streams::stop);
@@ -113,14 +113,14 @@ public final class GatewayReplica<S> implements Replica<S> {
 
     @Override
     public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
-        RequestSubmitter.require(query != null, "The query is null; ask with a value.");
-        if (!answering.takes(query)) {
-            return RequestSubmitter.refused(new NotAppliedException.Unsupported(answering.unknown(query)));
+        RequestSubmitter.require(query != null, "The query is null; pass a query object.");
+        if (!evaluator.takes(query)) {
+            return RequestSubmitter.refused(new NotAppliedException.Unsupported(evaluator.unknown(query)));
         }
         return submitter.call(
                 timeout,
                 call -> new GatewayMessage.Read(
-                        (state, index) -> unshared(answering.answer(state, index, query)),
+                        (state, index) -> unshared(evaluator.answer(state, index, query)),
                         false,
                         call.askedAt(),
                         call.deadline(),
@@ -134,8 +134,8 @@ public final class GatewayReplica<S> implements Replica<S> {
         } catch (Codec.CodecException uncopyable) {
             if (!warnedOfSharing.getAndSet(true)) {
                 LOG.warn(
-                        "[{}/{}] hands out a query reply that may be part of the state, so callers must"
-                                + " not modify it ({})",
+                        "[{}/{}] returned a query reply that may be part of the state, so callers must not modify it"
+                                + " ({})",
                         group,
                         settings.node(),
                         uncopyable.getMessage());
@@ -146,24 +146,23 @@ public final class GatewayReplica<S> implements Replica<S> {
 
     @Override
     public <T> CompletionStage<T> read(Function<? super S, ? extends T> query) {
-        RequestSubmitter.require(query != null, "The query is null; read with a function of the state.");
+        RequestSubmitter.require(query != null, "The query is null; pass a function of the state.");
         return read((state, index) -> query.apply(state), settings.askTimeout(), false);
     }
 
     @Override
     public <T> CompletionStage<Indexed<T>> readIndexed(Function<? super S, ? extends T> query, Duration timeout) {
-        RequestSubmitter.require(query != null, "The query is null; read with a function of the state.");
+        RequestSubmitter.require(query != null, "The query is null; pass a function of the state.");
         return read((state, index) -> new Indexed<T>(index, query.apply(state)), timeout, false);
     }
 
     @Override
     public <T> CompletionStage<Indexed<T>> readLocal(Function<? super S, ? extends T> query) {
-        RequestSubmitter.require(query != null, "The query is null; read with a function of the state.");
+        RequestSubmitter.require(query != null, "The query is null; pass a function of the state.");
         return read((state, index) -> new Indexed<T>(index, query.apply(state)), settings.askTimeout(), true);
     }
 
-    @SuppressWarnings(
-            "unchecked") // the Machine of this group holds states of the machine that this replica was made with
+    @SuppressWarnings("unchecked") // the group's Machine actor holds states of this replica's state machine
     private <T> CompletionStage<T> read(BiFunction<S, Long, ? extends T> query, Duration timeout, boolean local) {
         BiFunction<Object, Long, Object> untyped = (BiFunction<Object, Long, Object>) (BiFunction<?, Long, ?>) query;
         return submitter.call(
@@ -213,7 +212,8 @@ public final class GatewayReplica<S> implements Replica<S> {
 
     @Override
     public CompletionStage<MembersView> transferLeadership(String node, Duration timeout) {
-        RequestSubmitter.require(node != null && !node.isBlank(), "Leadership is handed over to a node by its name.");
+        RequestSubmitter.require(
+                node != null && !node.isBlank(), "A leadership transfer needs the name of the target" + " node.");
         return order(new Order.HandOver(node), timeout);
     }
 
@@ -221,7 +221,8 @@ public final class GatewayReplica<S> implements Replica<S> {
     public CompletionStage<Void> deleteGroup(Duration timeout) {
         RequestSubmitter.require(
                 timeout != null && !timeout.isNegative() && !timeout.isZero(), "The timeout must be positive.");
-        return DeletionRequest.submit(handle, settings, this::order, CompletionDispatcher.orInline(elsewhere), timeout);
+        return DeletionRequest.submit(
+                handle, settings, this::order, CompletionDispatcher.orInline(callerExecutor), timeout);
     }
 
     private CompletionStage<MembersView> order(Order order, Duration timeout) {
@@ -231,30 +232,30 @@ public final class GatewayReplica<S> implements Replica<S> {
 
     @Override
     public CompletionStage<Status> status() {
-        return said(StatusReplies::status);
+        return fromStatus(StatusReplies::status);
     }
 
     @Override
     public CompletionStage<Explanation> explain() {
-        return said(Explainer::explain);
+        return fromStatus(Explainer::explain);
     }
 
-    /** What callers do with it holds up neither an actor nor the timer. */
-    private <T> CompletionStage<T> said(Function<StatusReplies, T> words) {
-        return parts().thenApplyAsync(words, CompletionDispatcher.orInline(elsewhere));
+    /** Completes on the callers' executor, so that their callbacks block neither an actor nor the timer. */
+    private <T> CompletionStage<T> fromStatus(Function<StatusReplies, T> convert) {
+        return statusReplies().thenApplyAsync(convert, CompletionDispatcher.orInline(callerExecutor));
     }
 
-    private CompletionStage<StatusReplies> parts() {
-        CompletableFuture<StatusReplies> parts = new CompletableFuture<>();
+    private CompletionStage<StatusReplies> statusReplies() {
+        CompletableFuture<StatusReplies> statusReplies = new CompletableFuture<>();
         String why = submitter.stopped();
         if (why == null) {
-            gateway.tell(new GatewayMessage.AskStatus(parts));
+            gateway.tell(new GatewayMessage.AskStatus(statusReplies));
         } else {
-            parts.complete(StatusReplies.down(group, null, settings, "stopped", why, List.of()));
+            statusReplies.complete(StatusReplies.down(group, null, settings, "stopped", why, List.of()));
         }
-        StatusReplies silent =
-                StatusReplies.down(group, null, settings, "stalled", "This node's Gateway does not answer.", List.of());
-        Future<?> timeout = TIMER.schedule(() -> parts.complete(silent), 2, TimeUnit.SECONDS);
-        return parts.whenComplete((answer, never) -> timeout.cancel(false));
+        StatusReplies stalled = StatusReplies.down(
+                group, null, settings, "stalled", "This node's Gateway is not" + " responding.", List.of());
+        Future<?> timeout = TIMER.schedule(() -> statusReplies.complete(stalled), 2, TimeUnit.SECONDS);
+        return statusReplies.whenComplete((answer, never) -> timeout.cancel(false));
     }
 }

@@ -13,19 +13,19 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A read that a Gateway has not answered yet, and what it has been waiting for. Mutable; used by that Gateway. */
+/** Tracks a read that a Gateway has not answered yet, to explain a delay. Not thread-safe; owned by that Gateway. */
 final class PendingRead {
     private final GatewayMessage.Read read;
 
     /** Set on the Machine's thread. */
     private volatile boolean running;
 
-    /** The Machine's activity when the read was handed to it; null until the leader has confirmed the read. */
+    /** The Machine's activity when it received the read; null until the leader has confirmed the read. */
     private @Nullable Sample handedOver;
 
     private long index;
 
-    /** Sends the reason for a delay to the node that asked; null for a local caller, and once it has been sent. */
+    /** Sends the reason for a delay to the client node; null for a local caller, and once it has been sent. */
     private @Nullable Consumer<String> remoteCaller;
 
     PendingRead(GatewayMessage.Read read, @Nullable Consumer<String> remoteCaller) {
@@ -41,23 +41,23 @@ final class PendingRead {
         return now - read.deadline() >= 0;
     }
 
-    /** The Machine is to carry the read out once it has applied this index. */
+    /** Records that the Machine will run the read once it has applied this index. */
     void handOver(long requiredIndex, Sample activity) {
         index = requiredIndex;
         handedOver = activity;
     }
 
-    /** On the Machine's thread. */
+    /** Runs on the Machine's thread. */
     void carryOut(Object state, long applied, CompletionDispatcher completions) {
         running = true;
         read.carryOut(state, applied, completions);
     }
 
     /**
-     * Tells a remote caller why its query is slow once half of its time has passed. A message sent at the deadline
-     * would arrive after the caller has given up.
+     * Sends a remote caller the reason for the delay once half of its timeout has passed. A message sent at the
+     * deadline would arrive after the caller has given up.
      *
-     * @return whether it may still have to be told later
+     * @return whether a report may still be due later
      */
     boolean reportDelay(String group, MachineActivity activity, boolean leads, long now) {
         Consumer<String> caller = remoteCaller;
@@ -73,10 +73,10 @@ final class PendingRead {
     }
 
     /**
-     * Names what took the largest part of the read's time.
+     * Returns a message that names the main cause of the delay.
      *
      * @param group the group's name
-     * @param activity that of the Machine that runs now
+     * @param activity the activity of the current Machine actor
      * @param leads whether this node is the leader
      * @param unconfirmed the message for a read that no leader has confirmed
      */
@@ -137,16 +137,16 @@ final class PendingRead {
                 leads || now.received >= index
                         ? noThread(millis)
                         : format(
-                                "this node has applied index %,d and the read needs index %,d;"
-                                        + " it lags behind the leader. Ask again, or ask another node.",
+                                "this node has applied index %,d and the read needs index %,d; it lags behind the"
+                                        + " leader. Retry, or read on another node.",
                                 now.applied, index);
         };
     }
 
     private static String noThread(long millis) {
         return format(
-                "it waited %,d ms for a thread on this node. Check the node for processor load, GC pauses and"
-                        + " application code that blocks.",
+                "it waited %,d ms for a thread on this node. Check the node for CPU load, GC pauses and application"
+                        + " code that blocks.",
                 millis);
     }
 

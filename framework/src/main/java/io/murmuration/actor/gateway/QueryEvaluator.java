@@ -8,43 +8,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How the queries of one group are answered. Whatever the user's function throws becomes the asker's failure, and
- * nobody else's. Thread-safe as far as the functions are pure.
+ * Evaluates the queries of one group. An exception from the user's function fails only that query. Thread-safe if the
+ * functions are pure.
  */
 public final class QueryEvaluator {
     private static final Logger LOG = LoggerFactory.getLogger(QueryEvaluator.class);
-    /** What is thrown may say anything; it has to fit into a message. */
-    private static final int WORDS_MAX = 4_096;
+    /** Limits the text of an exception, which must fit into a message. */
+    private static final int DESCRIPTION_CHARS_MAX = 4_096;
 
     private final String group;
     private final StateMachine<Object> machine;
 
     /**
-     * Of a group.
+     * Creates the evaluator of a group.
      *
-     * @param group its name, for sentences
-     * @param machine its machine, whose states it is given
+     * @param group the group's name, for error messages
+     * @param machine the group's state machine
      */
     @SuppressWarnings("unchecked")
-    public // the Machine of a group holds states of the machine that the group was started with
+    public // the group's Machine actor holds states of this state machine
     QueryEvaluator(String group, StateMachine<?> machine) {
         this.group = group;
         this.machine = (StateMachine<Object>) machine;
     }
 
-    /** Whether there is a function for it. */
+    /** Whether the state machine has a handler for this query. */
     boolean takes(Query<?> query) {
         return machine.queries().contains(SealedTypes.classOf(query));
     }
 
-    /** What is said of one for which there is none. */
+    /** Returns the error message for a query without a handler. */
     String unknown(Query<?> query) {
         Class<?> type = SealedTypes.classOf(query);
-        return "No answer for " + name(type) + " in group " + group + "; add .answering(" + type.getSimpleName()
-                + ".class, ...) to its machine, on all nodes.";
+        return "No query handler for " + name(type) + " in group " + group + "; add .answering(" + type.getSimpleName()
+                + ".class, ...) to its state machine on all nodes.";
     }
 
-    /** On the Machine's thread. */
+    /** Runs on the Machine's thread. */
     Object answer(Object state, long index, Query<?> query) {
         try {
             return machine.answer(state, query);
@@ -52,17 +52,17 @@ public final class QueryEvaluator {
             String name = name(SealedTypes.classOf(query));
             LOG.debug("[{} machine] a query failed query={} index={}", group, name, index, thrown);
             NotAppliedException.QueryFailed failed = new NotAppliedException.QueryFailed(
-                    "The query " + name + " failed at index " + index + " of group " + group + ": " + words(thrown)
-                            + " Mend the function that answers it: it must have an answer in every state.");
+                    "The query " + name + " failed at index " + index + " of group " + group + ": " + describe(thrown)
+                            + " Fix the query handler: it must return a result in every state.");
             failed.addSuppressed(thrown);
             throw failed;
         }
     }
 
-    /** The class of what was thrown and its message, in bounds. */
-    static String words(Throwable thrown) {
-        String words = thrown.toString();
-        String cut = words.length() <= WORDS_MAX ? words : words.substring(0, WORDS_MAX) + "...";
+    /** Returns the exception's class and message as a sentence of bounded length. */
+    static String describe(Throwable thrown) {
+        String text = thrown.toString();
+        String cut = text.length() <= DESCRIPTION_CHARS_MAX ? text : text.substring(0, DESCRIPTION_CHARS_MAX) + "...";
         return cut.endsWith(".") ? cut : cut + ".";
     }
 

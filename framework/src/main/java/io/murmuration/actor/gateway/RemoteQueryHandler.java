@@ -26,49 +26,49 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Answers the typed queries of nodes without a replica: part of a Gateway. Serializers are application code, so it
- * decodes queries and encodes replies where callers' code runs ({@code CompletionDispatcher}); in between, each is a
- * linearizable read of this node. It holds at most {@link #OPEN_MAX} queries.
+ * Answers typed queries from nodes without a replica, as part of a Gateway. Each query runs as a linearizable read on
+ * this node. Serializers are application code, so queries are decoded and replies encoded on the threads for callers'
+ * code ({@code CompletionDispatcher}). At most {@link #OPEN_MAX} queries are in flight.
  */
 final class RemoteQueryHandler {
     /** Twice the number of reads that may wait, so that this bound is reached only if decoding stalls. */
     static final int OPEN_MAX = 20_000;
 
-    /** No asker waits longer: times of the monotonic clock are compared by difference. */
-    private static final long PATIENCE_MAX_MILLIS = TimeUnit.DAYS.toMillis(365);
+    /** Caps a client's timeout, because monotonic times are compared by their difference, which must not overflow. */
+    private static final long TIMEOUT_MAX_MILLIS = TimeUnit.DAYS.toMillis(365);
 
     private final String node;
-    private final QueryEvaluator answering;
+    private final QueryEvaluator evaluator;
     private final Codec codec;
     private final OutboundRoutes routes;
     private final int replyBytesMax;
-    private final Set<Copy> open = ConcurrentHashMap.newKeySet();
+    private final Set<QueryKey> inFlight = ConcurrentHashMap.newKeySet();
 
-    /** A query that is being answered: an asker that has only this node asks again while it waits. */
-    private record Copy(UUID life, long id) {}
+    /** Identifies a query in flight, to drop duplicates: a client that knows only this node resends while it waits. */
+    private record QueryKey(UUID life, long id) {}
 
-    /** Who asked, in which group, and what. */
+    /** A query with its group and the client node that sent it. */
     private record Caller(UUID group, String node, ClientRpc.Query query) {}
 
-    RemoteQueryHandler(String node, QueryEvaluator answering, Codec codec, OutboundRoutes routes, int replyBytesMax) {
+    RemoteQueryHandler(String node, QueryEvaluator evaluator, Codec codec, OutboundRoutes routes, int replyBytesMax) {
         this.node = node;
-        this.answering = answering;
+        this.evaluator = evaluator;
         this.codec = codec;
         this.routes = routes;
         this.replyBytesMax = replyBytesMax;
     }
 
     /**
-     * Refuses a query: another node may answer it.
+     * Refuses a query, so that the client can try another node.
      *
-     * @param wire who asks
-     * @param query what
-     * @param why what is the matter here, as a sentence
+     * @param wire the envelope that identifies the client
+     * @param query the query
+     * @param why the reason, as a sentence
      */
     static void refuse(String node, OutboundRoutes routes, Wire wire, ClientRpc.Query query, String why) {
         Refusal refusal = Refusal.CLOSED;
         ClientRpc.QueryRefused refused =
-                new ClientRpc.QueryRefused(query.life(), query.id(), refusal, node + " says: " + why);
+                new ClientRpc.QueryRefused(query.life(), query.id(), refusal, node + " reports: " + why);
         routes.gateway(wire.from().node()).tell(new Wire(wire.group(), new Peer(node, query.life()), refused));
     }
 
@@ -76,65 +76,65 @@ final class RemoteQueryHandler {
      * Answers a query.
      *
      * @param group the group's id
-     * @param asker the node that asks
-     * @param query what it asks
-     * @param decoder runs application code away from the Gateway
-     * @param reader on any thread, has a read carried out by this node's Machine; also given where to report a delay
+     * @param client the node that sent the query
+     * @param query the encoded query
+     * @param decoder runs application code off the Gateway's thread
+     * @param reader submits a read to this node's Machine, with a callback that reports a delay; called on any thread
      */
     void serve(
             UUID group,
-            String asker,
+            String client,
             ClientRpc.Query query,
             Executor decoder,
             BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
-        Copy copy = new Copy(query.life(), query.id());
-        Caller caller = new Caller(group, asker, query);
+        QueryKey key = new QueryKey(query.life(), query.id());
+        Caller caller = new Caller(group, client, query);
         long now = System.nanoTime();
-        if (open.size() >= OPEN_MAX) {
-            refuse(caller, Refusal.OVERLOADED, "Too many queries wait to be decoded. Retry later.");
-        } else if (open.add(copy)) {
-            decoder.execute(() -> read(copy, caller, now, reader));
+        if (inFlight.size() >= OPEN_MAX) {
+            refuse(caller, Refusal.OVERLOADED, "Too many queries are waiting to be decoded. Retry later.");
+        } else if (inFlight.add(key)) {
+            decoder.execute(() -> read(key, caller, now, reader));
         }
     }
 
-    private void read(Copy copy, Caller caller, long now, BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
+    private void read(QueryKey key, Caller caller, long now, BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
         ClientRpc.Query query = caller.query();
         Query<?> decoded;
         try {
             decoded = decode(query.query());
         } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError unknown) {
-            open.remove(copy);
-            send(caller, 0, new Reply.Declined(node + " cannot answer the query: " + QueryEvaluator.words(unknown)));
+            inFlight.remove(key);
+            send(caller, 0, new Reply.Declined(node + " cannot answer the query: " + QueryEvaluator.describe(unknown)));
             return;
         }
         PendingResult outcome = new PendingResult();
         outcome.<Indexed<?>>stage().whenComplete((result, failure) -> {
-            open.remove(copy);
+            inFlight.remove(key);
             answer(caller, result, failure);
         });
-        long patience = Math.min(Math.max(1, query.patienceMillis()), PATIENCE_MAX_MILLIS);
+        long timeoutMillis = Math.min(Math.max(1, query.patienceMillis()), TIMEOUT_MAX_MILLIS);
         GatewayMessage.Read read = new GatewayMessage.Read(
-                (state, index) -> new Indexed<>(index, captured(answering.answer(state, index, decoded))),
+                (state, index) -> new Indexed<>(index, captured(evaluator.answer(state, index, decoded))),
                 false,
                 now,
-                now + TimeUnit.MILLISECONDS.toNanos(patience),
+                now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
                 outcome);
-        // The read goes on after such a refusal, and the caller takes the first answer from any node.
+        // The read continues after such a refusal, and the client takes the first answer from any node.
         reader.accept(read, why -> refuse(caller, Refusal.CLOSED, why));
     }
 
     private Query<?> decode(Encoded bytes) {
         Object decoded = codec.decode(bytes);
         if (!(decoded instanceof Query<?> query)) {
-            throw new CodecException(decoded.getClass().getName() + " is no query.", null);
+            throw new CodecException(decoded.getClass().getName() + " is not a query.", null);
         }
-        if (!answering.takes(query)) {
-            throw new CodecException(answering.unknown(query), null);
+        if (!evaluator.takes(query)) {
+            throw new CodecException(evaluator.unknown(query), null);
         }
         return query;
     }
 
-    /** As a caller's code is run. */
+    /** Runs on the threads for callers' code. */
     private void answer(Caller caller, Indexed<?> read, Throwable failure) {
         Throwable cause = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
         if (cause == null) {
@@ -145,7 +145,7 @@ final class RemoteQueryHandler {
             boolean overloaded = cause instanceof NotAppliedException.Overloaded;
             refuse(caller, overloaded ? Refusal.OVERLOADED : Refusal.CLOSED, String.valueOf(cause.getMessage()));
         } else {
-            send(caller, 0, new Reply.Declined(node + " failed to read: " + QueryEvaluator.words(cause)));
+            send(caller, 0, new Reply.Declined(node + " failed to read: " + QueryEvaluator.describe(cause)));
         }
     }
 
@@ -153,7 +153,7 @@ final class RemoteQueryHandler {
         send(
                 caller,
                 new ClientRpc.QueryRefused(
-                        caller.query().life(), caller.query().id(), refusal, node + " says: " + why));
+                        caller.query().life(), caller.query().id(), refusal, node + " reports: " + why));
     }
 
     /** A mutable reply is encoded at once, before the next fold can modify it. */
@@ -167,13 +167,13 @@ final class RemoteQueryHandler {
             encoded = codec.encode(value);
         } catch (RuntimeException unencodable) {
             return new Reply.Unencodable(
-                    "The reply to the query cannot be encoded: " + QueryEvaluator.words(unencodable));
+                    "The reply to the query cannot be encoded: " + QueryEvaluator.describe(unencodable));
         }
         if (encoded.size() > replyBytesMax) {
             return new Reply.Unencodable(String.format(
                     Locale.ROOT,
-                    "The reply to the query has %,d bytes encoded, more than fit into a message (%,d); ask for less at"
-                            + " a time.",
+                    "The encoded query reply has %,d bytes, which exceeds the message limit (%,d); request less data"
+                            + " per query.",
                     encoded.size(),
                     replyBytesMax));
         }
@@ -185,7 +185,7 @@ final class RemoteQueryHandler {
     }
 
     private void send(Caller caller, ClientRpc message) {
-        RemoteSender asker = routes.gateway(caller.node());
-        asker.tell(new Wire(caller.group(), new Peer(node, message.life()), message));
+        RemoteSender client = routes.gateway(caller.node());
+        client.tell(new Wire(caller.group(), new Peer(node, message.life()), message));
     }
 }

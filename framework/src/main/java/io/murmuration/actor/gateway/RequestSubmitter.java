@@ -27,31 +27,31 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a Gateway what callers want: checks and encodes on the caller's thread, and returns the stage that the Gateway
- * completes. Whatever becomes of the Gateway, each stage is completed. Thread-safe.
+ * Submits callers' requests to a Gateway. It validates and encodes each on the caller's thread, and returns a stage
+ * that is always completed, even if the Gateway stops. Thread-safe.
  */
 public final class RequestSubmitter {
-    /** No deadline lies further ahead: times of the monotonic clock are compared by difference. */
-    private static final Duration FAR = Duration.ofDays(365);
+    /** Caps a timeout, because monotonic times are compared by their difference, which must not overflow. */
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
     private final String group;
     private final RequestInbox inbox;
     private final Set<Class<?>> commands;
     private final Codec codec;
     private final GroupSettings settings;
-    private final Executor elsewhere;
+    private final Executor callerExecutor;
     private volatile @Nullable String stopped;
     private final IntSupplier featureLevel;
 
     /**
-     * Begins.
+     * Creates the submitter of a group.
      *
      * @param group the group's name
-     * @param handle to its Gateway on this node
-     * @param commands the classes that may be asked
-     * @param codec encodes them
-     * @param settings what may be asked at a time
-     * @param elsewhere runs the code of callers whom the Gateway does not hear any more
+     * @param handle the group's Gateway on this node
+     * @param commands the accepted command classes
+     * @param codec encodes commands and queries
+     * @param settings the size limits
+     * @param callerExecutor runs the callbacks of requests that fail because the Gateway has stopped
      */
     public RequestSubmitter(
             String group,
@@ -59,24 +59,24 @@ public final class RequestSubmitter {
             Collection<Class<?>> commands,
             Codec codec,
             GroupSettings settings,
-            Executor elsewhere) {
+            Executor callerExecutor) {
         this.group = group;
         this.inbox = new RequestInbox(handle.gateway(), settings.gatewayBytesMax());
         this.commands = Set.copyOf(commands);
         this.codec = codec;
         this.settings = settings;
-        this.elsewhere = elsewhere;
+        this.callerExecutor = callerExecutor;
         this.featureLevel = handle.featureLevel();
         handle.stopped().thenAccept(this::onStop);
     }
 
-    /** When a caller asked, and until when it waits, with the end that it does not hold. */
+    /** A request's start time, deadline and pending result. */
     record Call(long askedAt, long deadline, PendingResult outcome) {}
 
     <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
         long now = System.nanoTime();
         long nanos = nanos(timeout);
-        require(command != null, "The command is null; ask with a value.");
+        require(command != null, "The command is null; pass a command object.");
         Class<?> type = SealedTypes.classOf(command);
         if (!commands.contains(type)) {
             return refused(new NotAppliedException.Unsupported("No fold for " + name(type) + " in group " + group
@@ -89,7 +89,7 @@ public final class RequestSubmitter {
             return refused(new NotAppliedException.Unsupported(
                     "Command " + name(type) + " cannot be logged: " + unencodable.getMessage()));
         }
-        // Chosen before it is sent: a second attempt in another encoding would overtake later commands.
+        // Choose the encoding before sending: a second attempt in another encoding would overtake later commands.
         Encoded base = encodings.base();
         if (featureLevel.getAsInt() >= FeatureLevel.TAGGED_ENCODING) {
             return propose(encodings.exact(), now, now + nanos);
@@ -125,11 +125,11 @@ public final class RequestSubmitter {
         return tell(new GatewayMessage.Ask(command, askedAt, deadline, new PendingResult()));
     }
 
-    /** A query that another node is to answer. */
+    /** Submits a query for another node to answer. */
     <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
         long now = System.nanoTime();
         long nanos = nanos(timeout);
-        require(query != null, "The query is null; ask with a value.");
+        require(query != null, "The query is null; pass a query object.");
         Encoded encoded;
         try {
             // A member of an older build refuses a marked query, where it would misread an unmarked one with tags.
@@ -142,14 +142,14 @@ public final class RequestSubmitter {
         if (encoded.size() > settings.commandBytesMax()) {
             return refused(new NotAppliedException.TooLarge(String.format(
                     Locale.ROOT,
-                    "Query of %,d bytes exceeds murmuration.command-bytes-max (%,d); ask for less at a time.",
+                    "Query of %,d bytes exceeds murmuration.command-bytes-max (%,d); make it smaller.",
                     encoded.size(),
                     settings.commandBytesMax())));
         }
         return tell(new GatewayMessage.Query(encoded, now, now + nanos, new PendingResult()));
     }
 
-    /** What is not encoded: a read, or an order. */
+    /** Submits a request that needs no encoding: a read or an admin request. */
     <T> CompletionStage<T> call(Duration timeout, Function<Call, GatewayMessage.Asked> what) {
         long now = System.nanoTime();
         Call call = new Call(now, now + nanos(timeout), new PendingResult());
@@ -162,7 +162,7 @@ public final class RequestSubmitter {
         return stopped;
     }
 
-    /** Tells the Gateway; if it stops before it reads this, the stage fails all the same. */
+    /** Sends a request to the Gateway. If the Gateway stops before it processes the request, the stage fails. */
     private <T> CompletionStage<T> tell(GatewayMessage.Asked asked) {
         boolean taken = inbox.offer(asked);
         String why = stopped;
@@ -176,7 +176,8 @@ public final class RequestSubmitter {
     }
 
     /**
-     * On the Gateway's thread, which has failed all that it had read. Of what it had not, no copy has left this node.
+     * Runs on the Gateway's thread, once it has failed every request that it had received. The unread requests never
+     * left this node.
      */
     private void onStop(String why) {
         stopped = why;
@@ -184,20 +185,19 @@ public final class RequestSubmitter {
     }
 
     private void failUnread(String why) {
-        CompletionDispatcher completions = new CompletionDispatcher(elsewhere);
+        CompletionDispatcher completions = new CompletionDispatcher(callerExecutor);
         inbox.empty(unread -> completions.decided(unread.outcome(), caller -> caller.fail(closed(why))));
         completions.tell();
     }
 
-    /** Who asks more quickly than the Gateway reads: it has had no chance to refuse. */
+    /** The failure for callers that submit requests faster than the Gateway can receive and refuse them. */
     private NotAppliedException.Overloaded overloaded() {
         Duration after = settings.electionTimeout().dividedBy(10);
         return new NotAppliedException.Overloaded(
                 String.format(
                         Locale.ROOT,
-                        "Requests of more than murmuration.gateway-bytes-max (%,d bytes) wait to be read by this node's"
-                                + " Gateway of group %s; this one was not sent. Ask again in %,d ms, or when some have"
-                                + " been answered.",
+                        "Queued requests exceed murmuration.gateway-bytes-max (%,d bytes) at this node's Gateway of"
+                                + " group %s; this request was not sent. Retry in %,d ms or after some complete.",
                         settings.gatewayBytesMax(),
                         group,
                         after.toMillis()),
@@ -205,8 +205,8 @@ public final class RequestSubmitter {
     }
 
     private NotAppliedException.Closed closed(String why) {
-        return new NotAppliedException.Closed(
-                "Group " + group + " takes no more requests on this node, and this one was not carried out: " + why);
+        return new NotAppliedException.Closed("Group " + group
+                + " no longer accepts requests on this node, and this request was not" + " executed: " + why);
     }
 
     static <T> CompletionStage<T> refused(MurmurationException failure) {
@@ -215,12 +215,12 @@ public final class RequestSubmitter {
 
     private static long nanos(Duration timeout) {
         require(timeout != null && !timeout.isNegative() && !timeout.isZero(), "A timeout must be positive.");
-        return timeout.compareTo(FAR) > 0 ? FAR.toNanos() : timeout.toNanos();
+        return timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX.toNanos() : timeout.toNanos();
     }
 
-    static void require(boolean holds, String otherwise) {
+    static void require(boolean holds, String message) {
         if (!holds) {
-            throw new IllegalArgumentException(otherwise);
+            throw new IllegalArgumentException(message);
         }
     }
 

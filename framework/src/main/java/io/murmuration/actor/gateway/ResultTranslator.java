@@ -9,7 +9,7 @@ import io.murmuration.core.client.Failure;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 
-/** What callers are told: replies decoded, and failures as the exceptions that users know. */
+/** Translates results for callers: decodes replies, and maps failures to the public exceptions. */
 final class ResultTranslator {
     private final String group;
     private final Codec codec;
@@ -19,7 +19,7 @@ final class ResultTranslator {
         this.codec = codec;
     }
 
-    /** What became of a command. */
+    /** Completes a command with its reply or rejection. */
     void command(Effect.Answer answer, PendingResult.Claim caller) {
         long index = answer.index();
         if (answer.reply() instanceof Reply.Replied replied) {
@@ -29,7 +29,8 @@ final class ResultTranslator {
         } else if (answer.reply() instanceof Reply.Unencodable lost) {
             caller.fail(replyLost(index, "could not be encoded on the leader: " + lost.why()));
         } else {
-            throw new IllegalStateException("The client passed on " + answer.reply() + ", which is no outcome.");
+            throw new IllegalStateException(
+                    "The client core returned " + answer.reply() + ", which is not a command" + " outcome.");
         }
     }
 
@@ -47,18 +48,18 @@ final class ResultTranslator {
     private OutcomeUnknownException.ReplyLost replyLost(long index, String what) {
         return new OutcomeUnknownException.ReplyLost(
                 "The command took effect at index " + index + " of group " + group + ", but its reply " + what
-                        + " Do not ask again; read the state, and mend the type of the reply.",
+                        + " Do not retry. Read the state for the result, and fix the reply type.",
                 index);
     }
 
-    /** The Gateway failed while it dealt with a command. */
+    /** Fails a command that the Gateway was processing when it failed. */
     void interrupted(PendingResult.Claim caller) {
-        String sentence = "The Gateway of group " + group + " failed while it dealt with this command, which may have"
+        String sentence = "The Gateway of group " + group + " failed while processing this command, which may have"
                 + " taken effect. Read the state to find out.";
         caller.fail(new OutcomeUnknownException(sentence));
     }
 
-    /** What a node answered to a query. */
+    /** Completes a query with another node's answer. */
     void query(Effect.QueryAnswer answer, PendingResult.Claim caller) {
         if (answer.reply() instanceof Reply.Replied replied) {
             Object value;
@@ -67,7 +68,7 @@ final class ResultTranslator {
             } catch (RuntimeException undecodable) {
                 caller.fail(new NotAppliedException.QueryFailed("The reply to a query of group " + group
                         + " cannot be decoded on this node; if the members run a later version of the application,"
-                        + " deploy it here too: " + QueryEvaluator.words(undecodable)));
+                        + " deploy it here too: " + QueryEvaluator.describe(undecodable)));
                 return;
             }
             caller.complete(value);
@@ -77,20 +78,20 @@ final class ResultTranslator {
             caller.fail(new NotAppliedException.QueryFailed(lost.why()));
         } else {
             caller.fail(new NotAppliedException.QueryFailed("A member of group " + group + " answered a query with "
-                    + answer.reply() + ", which is no answer."));
+                    + answer.reply() + ", which is not a valid query result."));
         }
     }
 
     /**
-     * A failure as an exception.
+     * Maps a failure to its public exception.
      *
-     * @param fail what the client says
-     * @param trouble why this node's replica has stopped, if no command was answered since; else empty
+     * @param fail the failure from the client core
+     * @param trouble why this node's replica last stopped, if no command has completed since; otherwise empty
      */
     static RuntimeException exception(Effect.Fail fail, String trouble) {
         boolean waited = fail.failure() == Failure.UNKNOWN || fail.failure() == Failure.NO_LEADER;
         String sentence = waited && !trouble.isEmpty()
-                ? fail.sentence() + " No command was answered since this node's replica has stopped: " + trouble
+                ? fail.sentence() + " No command has completed since this node's replica stopped: " + trouble
                 : fail.sentence();
         return switch (fail.failure()) {
             case OVERLOADED -> new NotAppliedException.Overloaded(sentence, fail.retryAfter());

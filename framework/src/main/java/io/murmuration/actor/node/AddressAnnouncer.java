@@ -14,11 +14,12 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 
 /**
- * Tells other nodes where this one is, so that they can answer it although their Pekko cluster does not list it: seed
- * nodes that restart together form a cluster of their own. Thread-safe; announces at most once a second to an address.
+ * Announces this node's address, so that other nodes can reply although their Pekko cluster does not list it: seed
+ * nodes that restart together form a cluster of their own. Thread-safe; announces at most once a second to each
+ * address.
  */
 final class AddressAnnouncer {
-    private static final long EACH_NANOS = 1_000_000_000;
+    private static final long INTERVAL_NANOS = 1_000_000_000;
     private static final String SEED_NODES = "pekko.cluster.seed-nodes";
 
     private final ActorSystem system;
@@ -32,20 +33,20 @@ final class AddressAnnouncer {
         this.system = system;
         this.own = ((ExtendedActorSystem) system).provider().getDefaultAddress();
         this.seeds = config.hasPath(SEED_NODES) ? config.getStringList(SEED_NODES) : List.of();
-        // Port 0: this asks for no link.
+        // Port 0 means that no link is requested.
         NodeRpc.LinkAt place = new NodeRpc.LinkAt(
                 own.getHost().orElse("") + ":" + own.getPort().orElse(0), 0);
         this.announcement = new Wire(null, new Peer(config.getString("murmuration.node"), token), place);
     }
 
-    /** To be run before a message goes to a node through Artery. */
+    /** Call before sending a message to a node through Artery. */
     void to(Links.Other other) {
         if (isDue(other.announcementDueAt)) {
             announce("pekko://" + system.name() + "@" + other.address());
         }
     }
 
-    /** To be run when the address of a node is unknown: it may be a seed node that does not know this one either. */
+    /** Call when a node's address is unknown: it may be a seed node that does not know this node either. */
     void toSeeds() {
         if (isDue(seedsDueAt)) {
             seeds.forEach(this::announce);
@@ -55,10 +56,10 @@ final class AddressAnnouncer {
     private static boolean isDue(AtomicLong dueAt) {
         long due = dueAt.get();
         long now = System.nanoTime();
-        return now - due >= 0 && dueAt.compareAndSet(due, now + EACH_NANOS);
+        return now - due >= 0 && dueAt.compareAndSet(due, now + INTERVAL_NANOS);
     }
 
-    /** A selection passes the quarantine of a node that has left, and starts the handshake with its successor. */
+    /** An actor selection bypasses the quarantine of a departed process and starts the handshake with its successor. */
     private void announce(String address) {
         if (own.hasGlobalScope() && !address.equals(own.toString())) {
             system.actorSelection(address + "/system/murmuration/" + LinkActor.NAME)

@@ -14,32 +14,31 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 
 /**
- * Mutable. Which cluster member is which node, by the role {@code murmuration-node-<name>}. A node that died and was
- * started elsewhere is there twice, since nobody takes the dead one out: of several, the one that can be reached is
- * meant, and of these the one that came last. Whoever joins is told of all of them in the order of their addresses.
+ * Maps node names to Pekko cluster members, using the role {@code murmuration-node-<name>}. A node that died and
+ * restarted at another address appears twice, because the dead member is not downed automatically. The index then
+ * prefers a reachable member, and among those the newest. The order of events does not show age: a joining node
+ * receives the members in address order.
  *
- * <p>Only who comes says where it is: who leaves may have a successor under the same name already. Not thread-safe: one
- * actor owns it.
+ * <p>Only joining and up members are added, because a leaving member may already have a successor of the same name. Not
+ * thread-safe: one actor owns it.
  */
 final class ClusterMemberIndex {
-    /** What a cluster member's role starts with, to say which node it is. */
+    /** The prefix of the cluster role that carries a member's node name. */
     static final String ROLE = "murmuration-node-";
 
-    private static final Set<MemberStatus> COMING =
+    private static final Set<MemberStatus> JOINING_OR_UP =
             Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
 
-    private static final class Sighting {
+    private static final class Entry {
         private Member member;
         private boolean reachable = true;
 
-        Sighting(Member member) {
+        Entry(Member member) {
             this.member = member;
         }
 
-        /**
-         * In the order in which the cluster took them in; of two that it has not taken in, the other one came later.
-         */
-        boolean yieldsTo(Sighting later) {
+        /** Prefers the reachable member, then the one that came up last. If neither is up, the argument wins. */
+        boolean yieldsTo(Entry later) {
             if (reachable != later.reachable) {
                 return later.reachable;
             }
@@ -47,9 +46,9 @@ final class ClusterMemberIndex {
         }
     }
 
-    private final Map<String, Map<UniqueAddress, Sighting>> nodes = new HashMap<>();
+    private final Map<String, Map<UniqueAddress, Entry>> nodes = new HashMap<>();
 
-    /** {@return the name of the node that a member is, if it says so} */
+    /** {@return the node name in a member's roles, if it has one} */
     static Optional<String> node(Member member) {
         return member.getRoles().stream()
                 .filter(role -> role.startsWith(ROLE))
@@ -57,59 +56,59 @@ final class ClusterMemberIndex {
                 .findFirst();
     }
 
-    /** A member has another status than before, or is there for the first time. */
+    /** Records a new member, or a change of a member's status. */
     void seen(Member member) {
         node(member).ifPresent(node -> {
-            Map<UniqueAddress, Sighting> known = nodes.computeIfAbsent(node, name -> new LinkedHashMap<>());
+            Map<UniqueAddress, Entry> known = nodes.computeIfAbsent(node, name -> new LinkedHashMap<>());
             if (member.status().equals(MemberStatus.removed())) {
                 known.remove(member.uniqueAddress());
                 if (known.isEmpty()) {
                     nodes.remove(node);
                 }
-            } else if (COMING.contains(member.status())) {
-                known.computeIfAbsent(member.uniqueAddress(), unique -> new Sighting(member)).member = member;
+            } else if (JOINING_OR_UP.contains(member.status())) {
+                known.computeIfAbsent(member.uniqueAddress(), unique -> new Entry(member)).member = member;
             }
         });
     }
 
-    /** Other nodes hear a member again, or no longer. Who joins is told so before it is told of the member. */
+    /** Records a change of reachability. A joining node receives this event before the member's own event. */
     void reachable(Member member, boolean reachable) {
         seen(member);
         node(member)
                 .map(nodes::get)
                 .map(known -> known.get(member.uniqueAddress()))
-                .ifPresent(sighting -> sighting.reachable = reachable);
+                .ifPresent(entry -> entry.reachable = reachable);
     }
 
-    /** {@return where a node is, or was last; empty if no member that is left says that it is this node} */
+    /** {@return a node's current or last address; empty if no remaining member has this node name} */
     Optional<Address> whereIs(String node) {
-        return latest(node).map(sighting -> sighting.member.address());
+        return latest(node).map(entry -> entry.member.address());
     }
 
-    /** {@return whether others hear it there} */
+    /** {@return whether the node is reachable at that address} */
     boolean isReachable(String node) {
-        return latest(node).filter(sighting -> sighting.reachable).isPresent();
+        return latest(node).filter(entry -> entry.reachable).isPresent();
     }
 
-    /** {@return where others hear a node: in more than one place if several processes have its name} */
+    /** {@return the reachable addresses of a node; more than one if several processes use its name} */
     Set<Address> heardAt(String node) {
         Set<Address> places = new LinkedHashSet<>();
-        for (Sighting sighting : nodes.getOrDefault(node, Map.of()).values()) {
-            if (sighting.reachable) {
-                places.add(sighting.member.address());
+        for (Entry entry : nodes.getOrDefault(node, Map.of()).values()) {
+            if (entry.reachable) {
+                places.add(entry.member.address());
             }
         }
         return places;
     }
 
     /**
-     * {@return in which lives a node was elsewhere before it was started where it is} A dead member that nobody takes
-     * out keeps others from joining the cluster again.
+     * {@return the unreachable members that a node left behind when it restarted at its current address} Until a dead
+     * member is downed, it keeps other nodes from rejoining the cluster.
      */
     List<UniqueAddress> left(String node) {
         List<UniqueAddress> left = new ArrayList<>();
         latest(node).filter(latest -> latest.reachable).ifPresent(latest -> {
-            for (Sighting other : nodes.getOrDefault(node, Map.of()).values()) {
+            for (Entry other : nodes.getOrDefault(node, Map.of()).values()) {
                 if (!other.reachable && isUp(other.member) && other.member.isOlderThan(latest.member)) {
                     left.add(other.member.uniqueAddress());
                 }
@@ -118,7 +117,7 @@ final class ClusterMemberIndex {
         return left;
     }
 
-    private Optional<Sighting> latest(String node) {
+    private Optional<Entry> latest(String node) {
         return nodes.getOrDefault(node, Map.of()).values().stream()
                 .reduce((one, other) -> one.yieldsTo(other) ? other : one);
     }

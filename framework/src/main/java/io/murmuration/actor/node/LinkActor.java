@@ -26,26 +26,26 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells other nodes, through Artery, where this one is and where it takes {@code Link}s, and makes those that it is to
- * make: of two nodes the one whose address is less connects.
+ * Sends other nodes this node's address and {@code Link} port through Artery, and opens links. Of two nodes, the one
+ * with the lower address connects.
  */
 final class LinkActor {
-    /** Its name below {@code /system/murmuration}: no group can have it. */
+    /** The actor's name under {@code /system/murmuration}; not a valid group name. */
     static final String NAME = "~links";
 
-    /** There is something to say to the process at that {@code host:port} of Artery's, and no connection. */
+    /** Requests a link to the process at this Artery {@code host:port}, because a message found none. */
     record Want(String address) {}
 
     private final ActorContext<Object> context;
     private final Links links;
-    private final Function<String, ActorRef<? super Wire>> there;
-    private final BiConsumer<String, String> places;
+    private final Function<String, ActorRef<? super Wire>> remoteActor;
+    private final BiConsumer<String, String> onAddress;
     private final Peer self;
     private final String address;
-    /** Null if there are to be no connections. */
+    /** Null if links are disabled or the port could not be opened. */
     private final @Nullable LinkPort port;
 
-    private final NodeRpc.LinkAt place;
+    private final NodeRpc.LinkAt announcement;
 
     private LinkActor(
             ActorContext<Object> context,
@@ -53,33 +53,33 @@ final class LinkActor {
             String node,
             String address,
             @Nullable LinkPort port,
-            Function<String, ActorRef<? super Wire>> there,
-            BiConsumer<String, String> places)
+            Function<String, ActorRef<? super Wire>> remoteActor,
+            BiConsumer<String, String> onAddress)
             throws IOException {
         this.context = context;
         this.links = links;
-        this.there = there;
-        this.places = places;
+        this.remoteActor = remoteActor;
+        this.onAddress = onAddress;
         this.self = new Peer(node, links.token);
         this.address = address;
         this.port = port;
-        this.place = new NodeRpc.LinkAt(address, port == null ? 0 : port.port());
+        this.announcement = new NodeRpc.LinkAt(address, port == null ? 0 : port.port());
     }
 
     /**
-     * The node's one LinkActor; it ends at once where no other node can be spoken to.
+     * Creates the node's only LinkActor. It stops at once if the node has no remote address.
      *
-     * @param links are given the connections
+     * @param links receives the connections
      * @param node this node's name
-     * @param there leads to the one at that {@code host:port} of Artery's
-     * @param places are told the name of a node, and its {@code host:port} of Artery's
-     * @return its behavior
+     * @param remoteActor resolves the LinkActor at an Artery {@code host:port}
+     * @param onAddress receives a node's name and its Artery {@code host:port}
+     * @return the behavior
      */
     static Behavior<Object> create(
             Links links,
             String node,
-            Function<String, ActorRef<? super Wire>> there,
-            BiConsumer<String, String> places) {
+            Function<String, ActorRef<? super Wire>> remoteActor,
+            BiConsumer<String, String> onAddress) {
         return Behaviors.setup(context -> {
             Address own = ((ExtendedActorSystem) context.getSystem().classicSystem())
                     .provider()
@@ -93,9 +93,9 @@ final class LinkActor {
             try {
                 port = port(context, links, host, self);
             } catch (IOException e) {
-                context.getLog().warn("There are no connections beside Artery: {}", e.getMessage());
+                context.getLog().warn("Links are unavailable, so all messages use Artery: {}", e.getMessage());
             }
-            return new LinkActor(context, links, node, self, port, there, places).running();
+            return new LinkActor(context, links, node, self, port, remoteActor, onAddress).running();
         });
     }
 
@@ -110,7 +110,7 @@ final class LinkActor {
                 links, self, new InetSocketAddress(bind(config, host), config.getInt("murmuration.links.port")), loop);
     }
 
-    /** Not where what Artery says is encrypted: this is not. */
+    /** Whether to use links. They are unencrypted, so they are used only if Artery uses plain TCP. */
     static boolean wanted(Config config) {
         String key = "pekko.remote.artery.transport";
         return config.getBoolean("murmuration.links.enabled")
@@ -150,7 +150,7 @@ final class LinkActor {
 
     private Behavior<Object> tell(String other) {
         if (!other.equals(address)) {
-            there.apply(other).tell(new Wire(null, self, place));
+            remoteActor.apply(other).tell(new Wire(null, self, announcement));
         }
         return Behaviors.same();
     }
@@ -159,7 +159,7 @@ final class LinkActor {
         if (!(wire.body() instanceof NodeRpc.LinkAt at) || !HostPort.isValid(at.address())) {
             return Behaviors.same();
         }
-        places.accept(wire.from().node(), at.address());
+        onAddress.accept(wire.from().node(), at.address());
         if (port == null || at.port() == 0) {
             return Behaviors.same();
         }
@@ -170,7 +170,7 @@ final class LinkActor {
         return Behaviors.same();
     }
 
-    /** Names are looked up elsewhere, since that may take seconds. */
+    /** Resolves the host name on another dispatcher, because a DNS lookup may take seconds. */
     private void dial(LinkPort from, NodeRpc.LinkAt at, Peer other) {
         Executor blocking = context.getSystem()
                 .dispatchers()

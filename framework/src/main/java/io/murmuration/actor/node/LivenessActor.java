@@ -18,48 +18,48 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The shell of {@link Liveness}: keeps a connection to each node that shares a group with this one, to the port at
- * which that node is spoken to anyway, and tells the Elections, and the Gateways of clients, when it was closed and
- * nobody listens there any more. Nothing is ever said on these connections; Artery keeps a connection that is silent
- * from the beginning, with and without TLS. It is also the parent of the {@link QuarantineMonitor}.
+ * Runs {@link Liveness}, which detects that the process of another node has ended. It keeps a TCP connection to the
+ * Artery port of each node that shares a group with this one. When a connection closes and the port then refuses
+ * connections, it notifies the Election actors, and the Gateways of clients. No data is sent on these connections;
+ * Artery keeps such a connection open, with or without TLS. It is also the parent of the {@link QuarantineMonitor}.
  */
 final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
-    /** Its name below {@code /system/murmuration}: no group can have it. */
+    /** The actor's name under {@code /system/murmuration}; not a valid group name. */
     static final String NAME = "~liveness";
 
-    /** The longest that an attempt may take. One that times out proves nothing. */
-    private static final Duration PATIENCE = Duration.ofMillis(900);
+    /** The longest that a connection attempt may take. One that times out proves nothing. */
+    private static final Duration CONNECT_TIMEOUT_MAX = Duration.ofMillis(900);
 
-    /** What is said to a LivenessActor. */
+    /** The messages of a LivenessActor. */
     sealed interface Message {}
 
     /**
-     * Somebody of a group is to be told of the end of these nodes' processes from now on.
+     * Subscribes a group to the termination of these nodes' processes, replacing its previous subscription.
      *
      * @param group the group's name
-     * @param who the group's Election, or its Gateway on a node without a replica
-     * @param nodes the nodes; empty for none
+     * @param who the group's Election actor, or its Gateway on a node without a replica
+     * @param nodes the nodes to watch; empty for none
      */
     record Near(String group, ActorRef<? super ElectionMessage.Gone> who, List<String> nodes) implements Message {}
 
     /**
-     * Something has become of a connection.
+     * An event on a connection.
      *
      * @param node the other node's name
-     * @param attempt which attempt it is
-     * @param news what
+     * @param attempt the id of the connection attempt
+     * @param news the event
      */
-    record Told(String node, long attempt, LivenessConnection.News news) implements Message {}
+    record ConnectionEvent(String node, long attempt, LivenessConnection.News news) implements Message {}
 
     private record Wake() implements Message {}
 
     private final Function<String, Optional<String>> whereIs;
     private final TimerScheduler<Message> timers;
-    private final Duration patience;
+    private final Duration connectTimeout;
     private final Liveness core;
     private final org.apache.pekko.actor.ActorRef quarantines;
-    private final Map<String, ActorRef<? super ElectionMessage.Gone>> told = new HashMap<>();
-    private final Map<Long, org.apache.pekko.actor.ActorRef> lifelines = new HashMap<>();
+    private final Map<String, ActorRef<? super ElectionMessage.Gone>> subscribers = new HashMap<>();
+    private final Map<Long, org.apache.pekko.actor.ActorRef> connections = new HashMap<>();
 
     private LivenessActor(
             ActorContext<Message> context,
@@ -69,17 +69,17 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
         super(context);
         this.timers = timers;
         this.whereIs = whereIs;
-        this.patience = timeout.compareTo(PATIENCE) < 0 ? timeout : PATIENCE;
+        this.connectTimeout = timeout.compareTo(CONNECT_TIMEOUT_MAX) < 0 ? timeout : CONNECT_TIMEOUT_MAX;
         this.core = new Liveness(timeout.toNanos());
         this.quarantines = QuarantineMonitor.spawn(context, whereIs);
     }
 
     /**
-     * The node's one LivenessActor.
+     * Creates the node's only LivenessActor.
      *
      * @param whereIs the {@code host:port} of a node, if it is known
      * @param timeout T
-     * @return its behavior
+     * @return the behavior
      */
     static Behavior<Message> create(Function<String, Optional<String>> whereIs, Duration timeout) {
         return Behaviors.setup(
@@ -90,14 +90,14 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
     public Receive<Message> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Near.class, this::onNear)
-                .onMessage(Told.class, this::onTold)
+                .onMessage(ConnectionEvent.class, this::onConnectionEvent)
                 .onMessage(Wake.class, wake -> perform(core.wake(System.nanoTime())))
                 .onSignal(Terminated.class, this::onTerminated)
                 .build();
     }
 
     private Behavior<Message> onNear(Near near) {
-        ActorRef<? super ElectionMessage.Gone> before = told.put(near.group(), near.who());
+        ActorRef<? super ElectionMessage.Gone> before = subscribers.put(near.group(), near.who());
         if (before != null && !before.equals(near.who())) {
             getContext().unwatch(before);
         }
@@ -108,9 +108,9 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
 
     private Behavior<Message> onTerminated(Terminated ended) {
         for (Map.Entry<String, ActorRef<? super ElectionMessage.Gone>> one :
-                Map.copyOf(told).entrySet()) {
+                Map.copyOf(subscribers).entrySet()) {
             if (one.getValue().path().equals(ended.getRef().path())) {
-                told.remove(one.getKey());
+                subscribers.remove(one.getKey());
                 quarantines.tell(
                         new Near(one.getKey(), one.getValue(), List.of()), org.apache.pekko.actor.ActorRef.noSender());
                 perform(core.near(one.getKey(), List.of(), System.nanoTime()));
@@ -119,7 +119,7 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
         return this;
     }
 
-    private Behavior<Message> onTold(Told news) {
+    private Behavior<Message> onConnectionEvent(ConnectionEvent news) {
         long now = System.nanoTime();
         switch (news.news()) {
             case OPENED -> core.opened(news.node(), news.attempt(), now);
@@ -128,7 +128,7 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
             case FAILED -> core.failed(news.node(), news.attempt(), now);
         }
         if (news.news() != LivenessConnection.News.OPENED) {
-            lifelines.remove(news.attempt());
+            connections.remove(news.attempt());
         }
         return perform(List.of());
     }
@@ -138,12 +138,12 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
             if (order instanceof Liveness.Connect connect) {
                 connect(connect);
             } else if (order instanceof Liveness.Close close) {
-                org.apache.pekko.actor.ActorRef line = lifelines.remove(close.attempt());
-                if (line != null) {
-                    line.tell(LivenessConnection.END, org.apache.pekko.actor.ActorRef.noSender());
+                org.apache.pekko.actor.ActorRef connection = connections.remove(close.attempt());
+                if (connection != null) {
+                    connection.tell(LivenessConnection.END, org.apache.pekko.actor.ActorRef.noSender());
                 }
             } else if (order instanceof Liveness.Gone gone) {
-                ActorRef<? super ElectionMessage.Gone> who = told.get(gone.group());
+                ActorRef<? super ElectionMessage.Gone> who = subscribers.get(gone.group());
                 if (who != null) {
                     who.tell(new ElectionMessage.Gone(gone.node()));
                 }
@@ -156,17 +156,19 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
     private void connect(Liveness.Connect connect) {
         Optional<String> address = whereIs.apply(connect.node());
         if (address.isEmpty()) {
-            getContext().getSelf().tell(new Told(connect.node(), connect.attempt(), LivenessConnection.News.FAILED));
+            getContext()
+                    .getSelf()
+                    .tell(new ConnectionEvent(connect.node(), connect.attempt(), LivenessConnection.News.FAILED));
             return;
         }
         ActorRef<Message> self = getContext().getSelf();
-        lifelines.put(
+        connections.put(
                 connect.attempt(),
                 LivenessConnection.spawn(
                         getContext(),
                         address.get(),
-                        patience,
-                        news -> self.tell(new Told(connect.node(), connect.attempt(), news))));
+                        connectTimeout,
+                        news -> self.tell(new ConnectionEvent(connect.node(), connect.attempt(), news))));
     }
 
     private void arm() {

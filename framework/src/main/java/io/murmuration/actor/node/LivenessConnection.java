@@ -25,33 +25,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt to connect, and the connection if there is one; it ends with it, and says each thing once. A classic
- * actor, since Pekko's TCP says who speaks by the sender.
+ * Makes one connection attempt and holds the resulting connection. It reports each event once and stops when the
+ * connection ends. It is a classic actor, because Pekko's TCP API identifies a connection by the sender.
  *
- * <p>The kernel probes a connection on which nothing is said: one to a machine that has lost its power would never be
- * closed, and a firewall would forget it.
+ * <p>TCP keepalive is enabled. Otherwise a connection to a machine that lost power would never close, and a firewall
+ * would drop the idle connection.
  */
 final class LivenessConnection extends AbstractActor {
-    /** What becomes of it. */
+    /** The events of a connection. */
     enum News {
-        /** The connection was taken. */
+        /** The connection was accepted. */
         OPENED,
-        /** It is closed; the last that is said. */
+        /** The connection has closed. This is a final event. */
         CLOSED,
-        /** The other machine says that nobody listens there; the last that is said. */
+        /** The other machine refused the connection: nothing listens on the port. This is a final event. */
         REFUSED,
-        /** There is no connection for another reason; the last that is said. */
+        /** The attempt failed for another reason. This is a final event. */
         FAILED
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(LivenessConnection.class);
 
-    /** Asks it to close the connection and end. */
+    /** Tells the actor to close the connection and stop. */
     static final Object END = new Object();
 
-    /**
-     * In seconds of silence, and between two probes; and how many probes are not answered by a connection that is gone.
-     */
+    /** TCP keepalive: the idle time and the probe interval in seconds, and the number of unanswered probes allowed. */
     private static final Map<SocketOption<Integer>, Integer> PROBES = Map.of(
             ExtendedSocketOptions.TCP_KEEPIDLE, 60,
             ExtendedSocketOptions.TCP_KEEPINTERVAL, 10,
@@ -62,50 +60,50 @@ final class LivenessConnection extends AbstractActor {
 
     private final long startedAt = System.nanoTime();
     private final InetSocketAddress remote;
-    private final Duration patience;
-    private final Consumer<News> told;
+    private final Duration connectTimeout;
+    private final Consumer<News> listener;
     private @Nullable ActorRef connection;
     private boolean ending;
-    private boolean said;
+    private boolean endReported;
 
-    private LivenessConnection(InetSocketAddress remote, Duration patience, Consumer<News> told) {
+    private LivenessConnection(InetSocketAddress remote, Duration connectTimeout, Consumer<News> listener) {
         this.remote = remote;
-        this.patience = patience;
-        this.told = told;
+        this.connectTimeout = connectTimeout;
+        this.listener = listener;
     }
 
     /**
-     * Starts an attempt.
+     * Starts a connection attempt.
      *
-     * @param parent whose child it is to be
+     * @param parent the parent actor's context
      * @param address {@code host:port}
-     * @param patience how long the attempt may take
-     * @param told what becomes of it, on another thread
-     * @return to be told {@link #END}
+     * @param connectTimeout how long the attempt may take
+     * @param listener receives the events, on another thread
+     * @return the actor, which accepts {@link #END}
      */
     static ActorRef spawn(
             org.apache.pekko.actor.typed.javadsl.ActorContext<?> parent,
             String address,
-            Duration patience,
-            Consumer<News> told) {
-        return Adapter.actorOf(parent, props(address, patience, told));
+            Duration connectTimeout,
+            Consumer<News> listener) {
+        return Adapter.actorOf(parent, props(address, connectTimeout, listener));
     }
 
-    /** An attempt for a classic parent; see {@link #spawn}. */
-    static Props props(String address, Duration patience, Consumer<News> told) {
+    /** Returns the props of an attempt, for a classic parent; see {@link #spawn}. */
+    static Props props(String address, Duration connectTimeout, Consumer<News> listener) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon).replaceAll("[\\[\\]]", "");
         InetSocketAddress remote =
                 InetSocketAddress.createUnresolved(host, Integer.parseInt(address.substring(colon + 1)));
-        return Props.create(LivenessConnection.class, () -> new LivenessConnection(remote, patience, told));
+        return Props.create(LivenessConnection.class, () -> new LivenessConnection(remote, connectTimeout, listener));
     }
 
     @Override
     public void preStart() {
-        List<Inet.SocketOption> options = List.of(TcpSO.keepAlive(true), new Probed());
+        List<Inet.SocketOption> options = List.of(TcpSO.keepAlive(true), new KeepAliveOptions());
         Tcp.get(getContext().getSystem())
                 .manager()
-                .tell(TcpMessage.connect(remote, null, options, patience, false), getSelf());
+                .tell(TcpMessage.connect(remote, null, options, connectTimeout, false), getSelf());
     }
 
     @Override
@@ -124,7 +122,7 @@ final class LivenessConnection extends AbstractActor {
         if (ending) {
             close();
         } else {
-            told.accept(News.OPENED);
+            listener.accept(News.OPENED);
         }
     }
 
@@ -147,7 +145,7 @@ final class LivenessConnection extends AbstractActor {
                 || (!message.contains("timed out") && elapsed.compareTo(KERNEL_TIMEOUT_MIN) < 0);
     }
 
-    /** In order, and not as if it had broken. */
+    /** Closes the connection gracefully, without a reset. */
     private void close() {
         ending = true;
         if (connection != null) {
@@ -156,22 +154,22 @@ final class LivenessConnection extends AbstractActor {
     }
 
     private void end(News news) {
-        said = true;
-        told.accept(news);
+        endReported = true;
+        listener.accept(news);
         getContext().stop(getSelf());
     }
 
     @Override
     public void postStop() {
-        if (!said) {
-            told.accept(connection == null ? News.FAILED : News.CLOSED);
+        if (!endReported) {
+            listener.accept(connection == null ? News.FAILED : News.CLOSED);
         }
         if (connection != null) {
             connection.tell(TcpMessage.close(), ActorRef.noSender());
         }
     }
 
-    private static final class Probed extends Inet.AbstractSocketOption {
+    private static final class KeepAliveOptions extends Inet.AbstractSocketOption {
         @Override
         public void afterConnect(Socket socket) {
             SocketChannel channel = socket.getChannel();
@@ -186,7 +184,7 @@ final class LivenessConnection extends AbstractActor {
             try {
                 channel.setOption(option, value);
             } catch (IOException e) {
-                LOG.debug("The kernel probes silent connections as it is used to, since {} cannot be set", option, e);
+                LOG.debug("Cannot set {}; TCP keepalive uses the kernel's default", option, e);
             }
         }
     }

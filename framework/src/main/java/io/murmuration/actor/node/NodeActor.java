@@ -42,22 +42,22 @@ import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
- * All groups of one node: {@code /system/murmuration}, with an actor and paths in the {@link GroupEndpoints} for each
- * running group. It also learns from the cluster where other nodes are; the cluster never decides anything else.
+ * Starts and stops all groups of one node. It runs at {@code /system/murmuration}, with a child actor and paths in the
+ * {@link GroupEndpoints} for each running group. It also learns the addresses of other nodes from the Pekko cluster,
+ * which decides nothing else.
  */
 final class NodeActor {
-    /** What is said to a NodeActor. */
+    /** The messages of a NodeActor. */
     sealed interface Message {}
 
     /**
-     * Start a group.
+     * Starts a group.
      *
-     * @param group its name
+     * @param group the group's name
      * @param dispatcher the dispatcher of its actors
-     * @param behavior makes its GroupActor, or its ClientActor on a node without a replica, given how other nodes are
-     *     reached and how they reach it
-     * @param gateway completed by the GroupActor with how its Gateway is reached; failed here if the group cannot be
-     *     started
+     * @param behavior creates its GroupActor, or its ClientActor on a node without a replica, from the outbound and
+     *     inbound routes
+     * @param gateway completed by the GroupActor with the Gateway's handle; failed here if the group cannot be started
      */
     record StartGroup(
             String group,
@@ -67,26 +67,27 @@ final class NodeActor {
             implements Message {}
 
     /**
-     * Stop all groups in order: nothing new is accepted, what is open is answered honestly, writes in flight are
-     * settled.
+     * Stops all groups gracefully: new requests are refused, pending ones complete with their true outcome, and writes
+     * in flight finish.
      *
      * @param stopped completed when all have stopped
      */
     record StopAll(CompletableFuture<Void> stopped) implements Message {}
 
     /**
-     * Stop one group in order, as {@link StopAll} does; it may be started again afterwards.
+     * Stops one group gracefully, as {@link StopAll} does. The group may be started again afterwards.
      *
-     * @param group its name
-     * @param stopped completed when it has stopped; failed if it does not run here
+     * @param group the group's name
+     * @param stopped completed when it has stopped; failed if it is not running on this node
      */
     record StopGroup(String group, CompletableFuture<Void> stopped) implements Message {}
 
     /**
-     * A replica cannot be stopped: something of it hangs, and its GroupActor ends only once that does.
+     * Reports that a replica cannot stop because one of its parts is stuck. Its GroupActor ends only when that part
+     * does.
      *
      * @param group the group's name
-     * @param why what hangs, and what to do, as a sentence
+     * @param why what is stuck and the remedy, as a sentence
      */
     record Stuck(String group, String why) implements Message {}
 
@@ -97,38 +98,38 @@ final class NodeActor {
      */
     record ServeTombstones(GroupSettings settings) implements Message {}
 
-    private record Seen(MemberEvent event) implements Message {}
+    private record MemberChanged(MemberEvent event) implements Message {}
 
-    private record Reached(ReachabilityEvent event) implements Message {}
+    private record ReachabilityChanged(ReachabilityEvent event) implements Message {}
 
-    private record Doubted(String node) implements Message {}
+    private record CheckDuplicateName(String node) implements Message {}
 
     /** No application code runs on it, so starting and stopping groups never waits for any. */
     static final String DISPATCHER = "murmuration.node-dispatcher";
 
-    /** By then the cluster has noticed that a node which was started elsewhere has died where it was. */
-    private static final Duration DOUBT = Duration.ofSeconds(30);
+    /** Long enough for the cluster to notice that the old process of a node that has moved is dead. */
+    private static final Duration DUPLICATE_CHECK_DELAY = Duration.ofSeconds(30);
 
-    /** What the name of a GroupActor ends with: the group's own name is its path in the Entrance. */
-    private static final String BEHIND = "~";
+    /** The suffix of a GroupActor's name. The plain group name is the group's path in {@link GroupEndpoints}. */
+    private static final String ACTOR_NAME_SUFFIX = "~";
 
     private final ActorContext<Message> context;
     private final Consumer<String> failed;
     private final NodeDirectory addresses;
     private final Links links = new Links();
     private final ClusterMemberIndex memberIndex = new ClusterMemberIndex();
-    /** Of which names it was said that several processes have them. */
-    private final Set<String> doubted = new HashSet<>();
+    /** The node names that have already been reported as duplicates. */
+    private final Set<String> reportedDuplicates = new HashSet<>();
 
     private final ActorRef<Object> heartbeats;
     private final ActorRef<LivenessActor.Message> liveness;
     private final Map<String, ActorRef<GroupMessage>> groups = new LinkedHashMap<>();
     private final GroupEndpoints endpoints;
-    /** Who waits for a group to start, or waited. */
+    /** The start result of each running group, which may be complete. */
     private final Map<String, CompletableFuture<?>> started = new HashMap<>();
-    /** Why groups cannot be stopped, as a sentence. */
+    /** Why each stuck group cannot stop, as a sentence. */
     private final Map<String, String> stuck = new HashMap<>();
-    /** Who waits for a group to stop. */
+    /** The callers that are waiting for each group to stop. */
     private final Map<String, List<CompletableFuture<Void>>> stopped = new HashMap<>();
 
     private NodeActor(ActorContext<Message> context, Consumer<String> failed) {
@@ -144,15 +145,16 @@ final class NodeActor {
         links.leadsTo(ActorNames.HEARTBEATS, heartbeats);
         context.spawn(LinkActor.create(links, node, addresses::links, addresses::told), LinkActor.NAME, loops);
         this.liveness = context.spawn(
-                LivenessActor.create(listensOnTcp() ? addresses::whereIs : nobody -> Optional.empty(), timeout),
+                LivenessActor.create(listensOnTcp() ? addresses::whereIs : name -> Optional.empty(), timeout),
                 LivenessActor.NAME,
                 DispatcherSelector.sameAsParent());
-        requireWholePaths();
+        warnOfRefCompression();
         warnOfSharedThreads();
         String provider = context.getSystem().settings().config().getString("pekko.actor.provider");
         if (provider.equals("cluster") || provider.contains("ClusterActorRefProvider")) {
-            ActorRef<MemberEvent> events = context.messageAdapter(MemberEvent.class, Seen::new);
-            ActorRef<ReachabilityEvent> reached = context.messageAdapter(ReachabilityEvent.class, Reached::new);
+            ActorRef<MemberEvent> events = context.messageAdapter(MemberEvent.class, MemberChanged::new);
+            ActorRef<ReachabilityEvent> reached =
+                    context.messageAdapter(ReachabilityEvent.class, ReachabilityChanged::new);
             Cluster cluster = Cluster.get(context.getSystem());
             cluster.subscriptions().tell(Subscribe.create(events, MemberEvent.class));
             cluster.subscriptions().tell(Subscribe.create(reached, ReachabilityEvent.class));
@@ -160,20 +162,21 @@ final class NodeActor {
     }
 
     /**
-     * The node's one NodeActor.
+     * Creates the node's only NodeActor.
      *
-     * @param failed told the name of a group that has ended for good on this node although nobody stopped it
-     * @return its behavior
+     * @param failed receives the name of a group that has ended permanently on this node without a stop request
+     * @return the behavior
      */
     static Behavior<Message> create(Consumer<String> failed) {
         return Behaviors.setup(context -> new NodeActor(context, failed).running());
     }
 
     /**
-     * Who speaks to a group before it is started here finds nobody. Artery puts that nobody into the table by which it
-     * shortens recipients, and from then on this node hears nothing any more: messages name it by path, without uid.
+     * Warns if Artery compresses actor references. A message for a group that has not started yet resolves to no actor.
+     * Artery enters that dead reference into its compression table, and this node then receives no more messages,
+     * because they address it by path, without a uid.
      */
-    private void requireWholePaths() {
+    private void warnOfRefCompression() {
         String key = "pekko.remote.artery.advanced.compression.actor-refs.max";
         Config config = context.getSystem().settings().config();
         if (config.hasPath(key)
@@ -181,14 +184,14 @@ final class NodeActor {
                 && !config.getString(key).equals("false")) {
             context.getLog()
                     .warn(
-                            "{} is {}, with which a node that others speak to while it starts goes deaf a minute later;"
-                                    + " set it to off",
+                            "{} is {}, so a node that receives messages during startup stops receiving them about a"
+                                    + " minute later. Set it to off.",
                             key,
                             config.getString(key));
         }
     }
 
-    /** Pekko's defaults keep these apart; an application's own configuration may not. */
+    /** Pekko's defaults keep these dispatchers separate; an application's own configuration may not. */
     private void warnOfSharedThreads() {
         Config config = context.getSystem().settings().config();
         String shared = "pekko.actor.default-dispatcher";
@@ -210,7 +213,7 @@ final class NodeActor {
                                 shared));
     }
 
-    /** Whether nodes are reached by TCP; over UDP nobody can tell that a process is gone. */
+    /** Whether Artery uses TCP. Over UDP, the end of a process cannot be detected. */
     private boolean listensOnTcp() {
         Config config = context.getSystem().settings().config();
         String key = "pekko.remote.artery.transport";
@@ -224,58 +227,61 @@ final class NodeActor {
                 .onMessage(StopAll.class, this::stopAll)
                 .onMessage(ServeTombstones.class, this::serveTombstones)
                 .onMessage(Stuck.class, this::stuck)
-                .onMessage(Seen.class, seen -> {
+                .onMessage(MemberChanged.class, seen -> {
                     memberIndex.seen(seen.event().member());
-                    return sighted(seen.event().member());
+                    return onMemberChanged(seen.event().member());
                 })
-                .onMessage(Reached.class, reached -> {
+                .onMessage(ReachabilityChanged.class, reached -> {
                     memberIndex.reachable(reached.event().member(), reached.event() instanceof ReachableMember);
-                    return sighted(reached.event().member());
+                    return onMemberChanged(reached.event().member());
                 })
-                .onMessage(Doubted.class, this::onDoubted)
+                .onMessage(CheckDuplicateName.class, this::checkDuplicateName)
                 .onSignal(Terminated.class, this::failed)
                 .build();
     }
 
-    /** The node that this member is may be elsewhere now: what it left behind is taken out of the cluster. */
-    private Behavior<Message> sighted(Member member) {
+    /** Updates the address of the member's node, and downs the cluster members that the node left behind. */
+    private Behavior<Message> onMemberChanged(Member member) {
         ClusterMemberIndex.node(member).ifPresent(node -> {
             memberIndex
                     .whereIs(node)
                     .ifPresent(address -> addresses.isAt(node, address, memberIndex.isReachable(node)));
             for (UniqueAddress left : memberIndex.left(node)) {
-                takeOut(node, left);
+                downMember(node, left);
             }
             if (memberIndex.heardAt(node).size() > 1) {
-                context.scheduleOnce(DOUBT, context.getSelf(), new Doubted(node));
+                context.scheduleOnce(DUPLICATE_CHECK_DELAY, context.getSelf(), new CheckDuplicateName(node));
             }
         });
         return Behaviors.same();
     }
 
-    private Behavior<Message> onDoubted(Doubted doubt) {
-        Set<Address> places = memberIndex.heardAt(doubt.node());
-        if (places.size() > 1 && doubted.add(doubt.node())) {
+    private Behavior<Message> checkDuplicateName(CheckDuplicateName check) {
+        Set<Address> places = memberIndex.heardAt(check.node());
+        if (places.size() > 1 && reportedDuplicates.add(check.node())) {
             context.getLog()
                     .warn(
-                            "Several processes have the name {}: {}. Answers to one of them go to another, so that its"
-                                    + " callers wait in vain; give each a murmuration.node of its own.",
-                            doubt.node(),
+                            "Several processes use the node name {}: {}. Replies can go to the wrong process, so"
+                                    + " callers time out. Give each process a unique murmuration.node.",
+                            check.node(),
                             places);
         }
         return Behaviors.same();
     }
 
-    /** Down names an address and no life: by now somebody else may have been started there. */
-    private void takeOut(String node, UniqueAddress left) {
+    /** Downs a member only if it is still unreachable: {@code Down} takes an address, which a new process may have. */
+    private void downMember(String node, UniqueAddress left) {
         Cluster cluster = Cluster.get(context.getSystem());
-        boolean there = false;
+        boolean unreachable = false;
         for (Member member : cluster.state().getUnreachable()) {
-            there |= member.uniqueAddress().equals(left);
+            unreachable |= member.uniqueAddress().equals(left);
         }
-        if (there) {
+        if (unreachable) {
             context.getLog()
-                    .info("[{}] node takes the cluster member of its former place out at={}", node, left.address());
+                    .info(
+                            "[{}] node moved, downing the cluster member at its former address at={}",
+                            node,
+                            left.address());
             cluster.manager().tell(new Down(left.address()));
         }
     }
@@ -300,14 +306,14 @@ final class NodeActor {
         if (groups.containsKey(start.group())) {
             start.gateway()
                     .completeExceptionally(new IllegalStateException("The group " + start.group()
-                            + " was already started on this node, or has a client here; keep the Replica that start"
-                            + " returned, which is a client, too."));
+                            + " was already started on this node, or has a client here. Use the Replica that start"
+                            + " returned, which is also a client."));
             return Behaviors.same();
         }
         try {
             spawn(start);
         } catch (RuntimeException e) {
-            // A dispatcher that is not configured, for example: this group's matter, and not its neighbours'.
+            // For example, a dispatcher that is not configured. It must not affect the other groups.
             start.gateway()
                     .completeExceptionally(new IllegalStateException(
                             "The actors of group " + start.group() + " cannot be started: " + e.getMessage(), e));
@@ -320,7 +326,7 @@ final class NodeActor {
         InboundRoutes reached = new InboundRoutes(start.group(), endpoints, links);
         ActorRef<GroupMessage> group = context.spawn(
                 start.behavior().apply(addresses.of(start.group(), heartbeats, liveness, context.getSelf()), reached),
-                start.group() + BEHIND,
+                start.group() + ACTOR_NAME_SUFFIX,
                 dispatcher);
         endpoints.add(start.group());
         context.watch(group);
@@ -333,12 +339,12 @@ final class NodeActor {
         if (group == null) {
             stop.stopped()
                     .completeExceptionally(
-                            new IllegalStateException("The group " + stop.group() + " does not run on this node."));
+                            new IllegalStateException("The group " + stop.group() + " is not running on this node."));
             return Behaviors.same();
         }
-        String hangs = stuck.get(stop.group());
-        if (hangs != null) {
-            stop.stopped().completeExceptionally(new IllegalStateException(hangs));
+        String whyStuck = stuck.get(stop.group());
+        if (whyStuck != null) {
+            stop.stopped().completeExceptionally(new IllegalStateException(whyStuck));
             return Behaviors.same();
         }
         stopped.computeIfAbsent(stop.group(), name -> new ArrayList<>()).add(stop.stopped());
@@ -354,7 +360,7 @@ final class NodeActor {
         return Behaviors.same();
     }
 
-    /** Who waits for a group to stop, and is told now. */
+    /** Removes and returns the callers that are waiting for a group to stop. */
     private List<CompletableFuture<Void>> waiting(String group) {
         List<CompletableFuture<Void>> asked = stopped.remove(group);
         return asked == null ? List.of() : asked;
@@ -375,7 +381,7 @@ final class NodeActor {
                 .onMessage(StartGroup.class, start -> {
                     start.gateway()
                             .completeExceptionally(
-                                    new IllegalStateException("This node is being stopped; it starts no group."));
+                                    new IllegalStateException("This node is shutting down and cannot start a group."));
                     return Behaviors.same();
                 })
                 .onMessage(StopGroup.class, stop -> {
@@ -408,21 +414,21 @@ final class NodeActor {
             return Behaviors.same();
         }
         context.getLog()
-                .error("[{}] the group has ended on this node and is not started again; restart the node", group);
+                .error("[{}] the group has ended on this node and will not be restarted; restart the node", group);
         failed.accept(group);
         return Behaviors.same();
     }
 
-    /** Which group has ended. */
+    /** Removes the group whose actor has terminated, and returns its name. */
     private String remove(Terminated terminated) {
         String name = terminated.getRef().path().name();
-        String group = name.substring(0, name.length() - BEHIND.length());
+        String group = name.substring(0, name.length() - ACTOR_NAME_SUFFIX.length());
         groups.remove(group);
         stuck.remove(group);
-        // Completed long ago, as a rule.
+        // No effect in the usual case, in which the start has already completed.
         Objects.requireNonNull(started.remove(group))
-                .completeExceptionally(new IllegalStateException(
-                        "Group " + group + " ended on this node before it had started; the log says why."));
+                .completeExceptionally(new IllegalStateException("Group " + group
+                        + " ended on this node before it had started; see this node's log for the" + " reason."));
         new InboundRoutes(group, endpoints, links).shut();
         endpoints.remove(group);
         return group;

@@ -32,13 +32,13 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Where the nodes are: {@code murmuration.addresses} first, else the cluster member that carries the role
- * {@code murmuration-node-<name>} if it can be reached, else where a node says itself that it is: the cluster tells
- * nothing to a node that it does not take in, as it takes in nobody while a member is away. Addresses may change under
- * a stable name. Thread-safe.
+ * Resolves node names to addresses, which may change under a stable name. It tries {@code murmuration.addresses}, then
+ * the reachable cluster member with the role {@code murmuration-node-<name>}, then the address that the node announced,
+ * and last an unreachable member. Announcements are needed because a node learns nothing from a cluster that has not
+ * admitted it, and the cluster admits no node while a member is unreachable. Thread-safe.
  */
 public final class NodeDirectory {
-    /** So many nodes are known by what they say. */
+    /** The maximum number of announced addresses that are kept. */
     static final int TOLD_MAX = 1_024;
 
     private final ActorSystem<?> system;
@@ -46,10 +46,10 @@ public final class NodeDirectory {
     private final AddressAnnouncer announcer;
     private final ActorRefResolver resolver;
     private final Map<String, String> configured;
-    private final Ways together = new Ways(ActorNames.HEARTBEATS);
-    private final Ways tombstones = new Ways(TombstoneActor.NAME);
-    private final ConcurrentMap<String, Place> seen = new ConcurrentHashMap<>();
-    /** What nodes say of themselves, who spoke last behind; at most {@link #TOLD_MAX}. */
+    private final Senders heartbeatSenders = new Senders(ActorNames.HEARTBEATS);
+    private final Senders tombstones = new Senders(TombstoneActor.NAME);
+    private final ConcurrentMap<String, Location> seen = new ConcurrentHashMap<>();
+    /** The addresses that nodes announced, the most recent last; at most {@link #TOLD_MAX}. */
     private final Map<String, String> told = Collections.synchronizedMap(new LinkedHashMap<>());
 
     NodeDirectory(ActorSystem<?> system, Links links) {
@@ -60,7 +60,7 @@ public final class NodeDirectory {
         this.configured = read(system.settings().config().getConfig("murmuration.addresses"));
     }
 
-    /** The actors of a group, wherever its nodes are. */
+    /** Returns the routes to a group's actors on other nodes. */
     OutboundRoutes of(
             String group,
             ActorRef<Object> heartbeats,
@@ -69,30 +69,30 @@ public final class NodeDirectory {
         return new ByPath(group, heartbeats, liveness, node);
     }
 
-    /** Where another node's heartbeats are collected and handed out. */
+    /** Returns the sender to the actor that batches another node's heartbeats. */
     RemoteSender heartbeats(String node) {
-        return together.to(node);
+        return heartbeatSenders.to(node);
     }
 
-    /** The one that makes connections beside Artery, at this {@code host:port} of Artery's. */
+    /** Returns the {@link LinkActor} at this Artery {@code host:port}. */
     ActorRef<? super Wire> links(String address) {
         return resolve(address, LinkActor.NAME);
     }
 
-    /** Where the cluster has seen a node, and whether it is reached there. */
-    private record Place(String address, boolean reachable) {}
+    /** A node's address according to the cluster, and whether it is reachable there. */
+    private record Location(String address, boolean reachable) {}
 
-    /** The cluster says where a node is, or was last. */
+    /** Records a node's current or last address according to the cluster. */
     void isAt(String node, Address address, boolean reachable) {
-        Place place =
-                new Place(address.getHost().get() + ":" + address.getPort().get(), reachable);
-        Place before = seen.put(node, place);
-        if (before != null && reachable && !before.address().equals(place.address())) {
-            told.remove(node); // It was said before it moved there.
+        Location location =
+                new Location(address.getHost().get() + ":" + address.getPort().get(), reachable);
+        Location before = seen.put(node, location);
+        if (before != null && reachable && !before.address().equals(location.address())) {
+            told.remove(node); // The announcement predates the move.
         }
     }
 
-    /** A node says itself where it is. */
+    /** Records the address that a node announced. */
     void told(String node, String address) {
         if (HostPort.isValid(address)) {
             synchronized (told) {
@@ -105,7 +105,7 @@ public final class NodeDirectory {
         }
     }
 
-    /** The nodes whose place is known by now. */
+    /** Returns the nodes that are configured or known from the cluster. */
     Set<String> nodes() {
         Set<String> nodes = new TreeSet<>(configured.keySet());
         nodes.addAll(seen.keySet());
@@ -118,12 +118,12 @@ public final class NodeDirectory {
         if (known != null) {
             return Optional.of(known);
         }
-        Place place = seen.get(node);
-        if (place != null && place.reachable()) {
-            return Optional.of(place.address());
+        Location location = seen.get(node);
+        if (location != null && location.reachable()) {
+            return Optional.of(location.address());
         }
         String own = told.get(node);
-        return Optional.ofNullable(own == null && place != null ? place.address() : own);
+        return Optional.ofNullable(own == null && location != null ? location.address() : own);
     }
 
     private static Map<String, String> read(Config addresses) {
@@ -139,15 +139,13 @@ public final class NodeDirectory {
         return read;
     }
 
-    /**
-     * References by path without uid, kept as long as the address stays: a restarted peer answers under the same one.
-     */
+    /** Routes by actor path without a uid, so a restarted peer keeps its reference while its address is the same. */
     private final class ByPath implements OutboundRoutes {
         private final String group;
         private final ActorRef<Object> heartbeats;
         private final ActorRef<LivenessActor.Message> liveness;
         private final ActorRef<NodeActor.Message> node;
-        private final ConcurrentMap<String, Ways> children = new ConcurrentHashMap<>();
+        private final ConcurrentMap<String, Senders> children = new ConcurrentHashMap<>();
 
         ByPath(
                 String group,
@@ -239,7 +237,7 @@ public final class NodeDirectory {
 
         @Override
         public void introduce(String node, Wire wire) {
-            // A selection passes the quarantine of a former incarnation, and brings the handshake with the new one.
+            // A selection bypasses the quarantine of a former process and starts the handshake with the new one.
             whereIs(node)
                     .ifPresent(address -> system.classicSystem()
                             .actorSelection(path(address, group + "/gateway"))
@@ -247,10 +245,10 @@ public final class NodeDirectory {
         }
 
         @Override
-        public void guide(String asker, Members members) {
-            RemoteSender gateway = gateway(asker);
+        public void guide(String client, Members members) {
+            RemoteSender gateway = gateway(client);
             members.everyone()
-                    .filter(member -> !member.node().equals(asker))
+                    .filter(member -> !member.node().equals(client))
                     .forEach(member -> whereIs(member.node())
                             .ifPresent(address -> gateway.tell(
                                     new Wire(null, member, new ClientRpc.IsAt(member.incarnation(), address)))));
@@ -262,17 +260,17 @@ public final class NodeDirectory {
         }
 
         private RemoteSender actor(String node, String child) {
-            return children.computeIfAbsent(child, first -> new Ways(group + first))
+            return children.computeIfAbsent(child, first -> new Senders(group + first))
                     .to(node);
         }
     }
 
-    /** The ways to one path on all nodes, each kept as long as its address stays. */
-    private final class Ways {
+    /** The senders to one actor path on all nodes, each cached while the node's address is the same. */
+    private final class Senders {
         private final String path;
         private final ConcurrentMap<String, Resolved> known = new ConcurrentHashMap<>();
 
-        Ways(String path) {
+        Senders(String path) {
             this.path = path;
         }
 
@@ -285,14 +283,17 @@ public final class NodeDirectory {
             if (before != null && before.address().equals(address)) {
                 return before.sender();
             }
-            Resolved now = new Resolved(address, beside(address, path, resolve(address, path)));
+            Resolved now = new Resolved(address, preferLink(address, path, resolve(address, path)));
             known.put(node, now);
             return now.sender();
         }
     }
 
-    /** Founding is rare, and a snapshot is long: it must not stand in the way of what is short. */
-    private RemoteSender beside(String address, String path, ActorRef<Wire> artery) {
+    /**
+     * Returns a sender that prefers the link and falls back to Artery. Bootstrap messages are rare, and snapshots are
+     * large and must not delay short messages, so both always use Artery.
+     */
+    private RemoteSender preferLink(String address, String path, ActorRef<Wire> artery) {
         Links.Other other = links.other(address);
         RemoteSender announced = wire -> {
             announcer.to(other);

@@ -41,10 +41,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 
-/** Starts a node's actors and hands out what callers hold. Thread-safe; made once per ActorSystem. */
+/** Starts a node's actors and creates the replicas and clients that callers use. Thread-safe; one per ActorSystem. */
 public final class NodeRuntime {
-    /** Starting an actor takes microseconds; whoever waits so long has no thread left to run it. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** Starting an actor takes microseconds, so a wait this long means that no thread is free to run it. */
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     private static final String MEMBERS = "murmuration.members";
 
@@ -55,11 +55,11 @@ public final class NodeRuntime {
 
     private final ActorSystem<?> system;
     private final ActorRef<NodeActor.Message> actor;
-    /** Nobody is left who could answer. */
+    /** Completed when the ActorSystem has terminated, after which no actor can reply. */
     private final CompletableFuture<?> terminated;
 
     /**
-     * Starts {@code /system/murmuration}, and has it stopped in order when the ActorSystem shuts down.
+     * Starts {@code /system/murmuration}, and registers its graceful stop with the ActorSystem's shutdown.
      *
      * @param system the node's ActorSystem
      */
@@ -80,24 +80,24 @@ public final class NodeRuntime {
      * Starts this node's replica of a group.
      *
      * @param group the group
-     * @param create whether to create the group if it does not exist, whatever the settings say and although it was
-     *     deleted
-     * @param running is given the replica, and loses it again when its group is deleted
+     * @param create whether to create the group if it does not exist, regardless of the settings and of an earlier
+     *     deletion
+     * @param running the map to which the replica is added, and from which it is removed when its group is deleted
      * @param <S> the type of the state
-     * @return what callers hold
-     * @throws IllegalArgumentException if the settings are wrong or the machine's types cannot be encoded
-     * @throws IllegalStateException if the group was already started on this node, or the node is being stopped
+     * @return the replica
+     * @throws IllegalArgumentException if the settings are invalid or the state machine's types cannot be encoded
+     * @throws IllegalStateException if the group was already started on this node, or the node is shutting down
      */
     public <S> Replica<S> start(Group<S> group, boolean create, Map<String, Replica<?>> running) {
         GroupSettings settings = GroupSettings.from(system.settings().config());
-        // Whoever starts a group is told what is wrong with their settings.
+        // Load these here, so that an invalid setting fails the caller.
         NodeMemoryBudget.of(system);
         BusyGroups.of(system);
         Codec codec = GroupCodec.forGroup(system, group);
         StartMode mode = new StartMode(create, settings.foundsOnce() && startedOnce.add(group.name()));
         DeletionProgress deletion = new DeletionProgress();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        // On the GroupActor's thread, so that the stop cannot meet a later start of the same name.
+        // Runs on the GroupActor's thread, so that the stop cannot hit a later start of the same name.
         var unused = deletion.erased()
                 .whenComplete((done, failure) -> actor.tell(new NodeActor.StopGroup(group.name(), stopped)));
         CompletableFuture<GatewayHandle> gateway = new CompletableFuture<>();
@@ -137,7 +137,7 @@ public final class NodeRuntime {
                 settings.dispatcher(),
                 (routes, inbound) -> ReplicaRemoval.create(group, settings, reason, erased),
                 refused));
-        // The start also fails when the stand-in ends, since it never has a Gateway.
+        // The start also fails when the removal actor ends, because it never has a Gateway.
         return CompletableFuture.anyOf(stopped, refused, terminated)
                 .handleAsync(
                         (done, failure) -> failure, CompletionDispatcher.orInline(CompletionDispatcher.threads(system)))
@@ -148,18 +148,18 @@ public final class NodeRuntime {
     }
 
     /**
-     * Makes a client of a group that runs on other nodes.
+     * Creates a client of a group that runs on other nodes.
      *
      * @param group the group's name
      * @param commands the sealed interface of all its commands
-     * @param queries the sealed interface of all its queries, or null if it is asked none
-     * @return what callers hold
-     * @throws IllegalArgumentException if the settings are wrong or the types cannot be encoded
-     * @throws IllegalStateException if the group has a replica on this node, or the node is being stopped
+     * @param queries the sealed interface of all its queries, or null if the client sends none
+     * @return the client
+     * @throws IllegalArgumentException if the settings are invalid or the types cannot be encoded
+     * @throws IllegalStateException if the group has a replica on this node, or the node is shutting down
      */
     public GroupClient client(String group, Class<?> commands, @Nullable Class<?> queries) {
         GroupSettings settings = clientSettings();
-        BusyGroups.of(system); // A wrong setting fails here, and not in the Gateway.
+        BusyGroups.of(system); // An invalid setting fails here, not in the Gateway.
         List<Class<?>> asked = SealedTypes.members(commands);
         Codec codec =
                 GroupCodec.forClient(system, group, asked, queries == null ? List.of() : SealedTypes.members(queries));
@@ -175,7 +175,10 @@ public final class NodeRuntime {
         return new GatewayClient(group, submitter, settings);
     }
 
-    /** A client founds nothing: where no member is named its own name stands, and it asks whoever else is there. */
+    /**
+     * A client never bootstraps a group. If no members are configured, its own name serves as a placeholder, and it
+     * contacts the other nodes that it knows.
+     */
     private GroupSettings clientSettings() {
         Config config = system.settings().config();
         boolean named = !config.getStringList(MEMBERS).isEmpty();
@@ -184,7 +187,7 @@ public final class NodeRuntime {
                 named ? config : config.withValue(MEMBERS, ConfigValueFactory.fromIterable(own, "the node itself")));
     }
 
-    /** The members first: other nodes need not have the group. */
+    /** Lists the members first, because other nodes may not run the group. */
     private static Supplier<Collection<String>> contactsOf(
             GroupSettings settings, Supplier<Collection<String>> contacts) {
         return () -> {
@@ -195,7 +198,7 @@ public final class NodeRuntime {
     }
 
     /**
-     * Stops this node's replica of a group, in order.
+     * Stops this node's replica of a group gracefully.
      *
      * @param group its name
      * @return completed when it has stopped, on a thread that may block
@@ -210,7 +213,7 @@ public final class NodeRuntime {
     }
 
     /**
-     * The groups that have ended for good on this node although nobody stopped them.
+     * Returns the groups that have ended permanently on this node without a stop request.
      *
      * @return their names
      */
@@ -221,7 +224,7 @@ public final class NodeRuntime {
     private <T> T await(CompletableFuture<T> started) {
         try {
             CompletableFuture.anyOf(started, terminated)
-                    .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .orTimeout(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof IllegalStateException refused) {
@@ -230,7 +233,7 @@ public final class NodeRuntime {
             throw new IllegalStateException("The group could not be started: " + failed.getCause(), failed);
         }
         if (!started.isDone()) {
-            throw new IllegalStateException("This node has been stopped; it starts no group.");
+            throw new IllegalStateException("This node has been stopped and cannot start a group.");
         }
         return started.join();
     }

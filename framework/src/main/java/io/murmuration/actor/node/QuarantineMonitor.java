@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * The shell of {@link QuarantinePolicy}: feeds it Artery's events, sends its probes and reports, and publishes its
- * verdict in {@link QuarantineStatus}. It does nothing while no quarantine is known. It sends by actor selection, the
- * only kind of message that leaves for a quarantined address and so finds a restarted process there.
+ * Runs {@link QuarantinePolicy}: feeds it Artery's events, sends its probes and reports, and publishes its verdict in
+ * {@link QuarantineStatus}. It is idle while no quarantine is known. It sends by actor selection, the only kind of
+ * message that Artery sends to a quarantined address and that can therefore reach a restarted process there.
  */
 final class QuarantineMonitor extends AbstractActorWithTimers {
     private static final Logger LOG = LoggerFactory.getLogger(QuarantineMonitor.class);
@@ -56,10 +56,10 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
             hostAndPort(((ExtendedActorSystem) system).provider().getDefaultAddress());
     private final QuarantinePolicy policy = new QuarantinePolicy(self);
     private final QuarantineStatus status = QuarantineStatus.get(system);
-    /** By group. For a client, this is all that is known of the members. */
-    private final Map<String, List<String>> near = new HashMap<>();
+    /** The watched nodes of each group. A client knows nothing else about the members. */
+    private final Map<String, List<String>> watchedNodes = new HashMap<>();
 
-    private final Map<String, ActorRef> lifelines = new HashMap<>();
+    private final Map<String, ActorRef> connections = new HashMap<>();
     private List<Status> replicas = List.of();
     private long askGroupsAt;
 
@@ -68,7 +68,7 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
     }
 
     /**
-     * Starts the node's monitor, which is to be told each {@link LivenessActor.Near}.
+     * Starts the node's monitor, which must be sent every {@link LivenessActor.Near}.
      *
      * @param whereIs the {@code host:port} of a node, if it is known
      */
@@ -105,9 +105,9 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
 
     private void onNear(LivenessActor.Near group) {
         if (group.nodes().isEmpty()) {
-            near.remove(group.group());
+            watchedNodes.remove(group.group());
         } else {
-            near.put(group.group(), group.nodes());
+            watchedNodes.put(group.group(), group.nodes());
         }
     }
 
@@ -139,7 +139,7 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
         boolean open = connection.news() == LivenessConnection.News.OPENED;
         policy.listens(connection.peer(), open);
         if (!open) {
-            lifelines.remove(connection.peer());
+            connections.remove(connection.peer());
         }
     }
 
@@ -157,7 +157,7 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
         policy.groupsAre(groups());
         policy.tick();
         publish(policy.reason());
-        // A probe is answered whether or not the actor exists, so by nodes of every version.
+        // A probe is answered whether or not the actor exists, so nodes of every version answer it.
         policy.probes().forEach(peer -> send(peer, new Identify(peer + " " + policy.now())));
         for (QuarantinePolicy.Report report : policy.reports()) {
             send(report.to(), report.encode());
@@ -183,15 +183,15 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
     private void watchPorts(Set<String> peers) {
         ActorRef me = getSelf();
         for (String peer : peers) {
-            lifelines.computeIfAbsent(
+            connections.computeIfAbsent(
                     peer,
                     key -> getContext()
                             .actorOf(LivenessConnection.props(
                                     peer, TICK, news -> me.tell(new Connection(peer, news), ActorRef.noSender()))));
         }
-        lifelines.forEach((peer, lifeline) -> {
+        connections.forEach((peer, connection) -> {
             if (!peers.contains(peer)) {
-                lifeline.tell(LivenessConnection.END, me);
+                connection.tell(LivenessConnection.END, me);
             }
         });
     }
@@ -214,7 +214,7 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
 
     /** A node that knows no members yet depends on the initial ones. */
     private Set<QuarantinePolicy.Voters> groups() {
-        Map<String, List<String>> members = new HashMap<>(near);
+        Map<String, List<String>> members = new HashMap<>(watchedNodes);
         replicas.stream()
                 .filter(replica -> !replica.members().isEmpty())
                 .forEach(replica -> members.put(replica.group(), replica.members()));

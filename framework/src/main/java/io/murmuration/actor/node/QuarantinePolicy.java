@@ -13,25 +13,25 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this node must restart because of an Artery quarantine. Mutable, for one thread; time is counted in
- * ticks, so a pause of this process expires nothing. Nodes are named by their Artery {@code host:port}.
+ * Decides whether this node must restart because of an Artery quarantine. Not thread-safe. Time is counted in ticks, so
+ * a pause of this process expires nothing. Nodes are named by their Artery {@code host:port}.
  *
  * <p>A quarantine blocks both directions between two processes until either restarts. The rules choose one of the two,
  * so that a healthy majority keeps running:
  *
  * <ol>
  *   <li>A node that is cut off from more running voters of a group than it reaches is <em>isolated</em>, and restarts.
- *   <li>Otherwise the two exchange {@link Report}s. If neither is isolated, the one restarts that depends on the other,
- *       such as a client; else the one that was quarantined; else the one with the greater address.
+ *   <li>Otherwise the two exchange {@link Report}s. If neither is isolated, the node that depends on the other, such as
+ *       a client, restarts; else the one that was quarantined; else the one with the greater address.
  * </ol>
  *
- * <p>Only a probe that is answered ends a quarantine: no answer passes one, in either direction.
+ * <p>Only an answered probe shows that a quarantine has ended, because a quarantine blocks answers in both directions.
  */
 final class QuarantinePolicy {
     /** How long a reason must hold. After a restart of the peer, a probe is answered well within it. */
     static final int SETTLE_TICKS = 5;
 
-    /** How long a report, a rejection or an answer counts. */
+    /** How long a report, a rejection or an answer stays valid. */
     static final int FRESH_TICKS = 5;
 
     /** How long this node remembers that it quarantined a process on which it does not depend. */
@@ -48,7 +48,7 @@ final class QuarantinePolicy {
     record Voters(Set<String> others, boolean votes) {}
 
     /**
-     * What one end of a quarantine tells the other.
+     * The state that one end of a quarantine sends to the other.
      *
      * @param from the sender
      * @param to the other end
@@ -84,7 +84,7 @@ final class QuarantinePolicy {
         private long begunAt;
         private @Nullable Report report;
         private boolean listens;
-        /** This node's own quarantine only answers the peer's, and does not count when the two compare. */
+        /** This node's quarantine is only a response to the peer's, and is ignored when choosing who restarts. */
         private boolean inReturn;
 
         boolean byThisNode() {
@@ -145,7 +145,7 @@ final class QuarantinePolicy {
         }
     }
 
-    /** A peer has answered the probe of a tick. One that was sent before the quarantine proves nothing. */
+    /** Records a peer's answer to the probe of a tick. A probe sent before the quarantine proves nothing. */
     void answered(String peer, long sentAt) {
         answeredAt.put(peer, now);
         cuts.computeIfPresent(peer, (key, cut) -> sentAt > cut.begunAt ? null : cut);
@@ -190,12 +190,14 @@ final class QuarantinePolicy {
         return cuts.keySet().stream().filter(voters::contains).collect(Collectors.toSet());
     }
 
-    /** Whom to probe in this tick. */
+    /** The peers to probe in this tick. */
     Set<String> probes() {
         return cutVoters().isEmpty() ? Set.of() : voters;
     }
 
-    /** What to send in this tick: directly, and through the {@link #relays}, since one direction may be blocked. */
+    /**
+     * The reports to send in this tick, both directly and through the {@link #relays}: one direction may be blocked.
+     */
     List<Report> reports() {
         boolean isolated = !isolatedFrom().isEmpty();
         List<Report> reports = new ArrayList<>();
@@ -208,7 +210,7 @@ final class QuarantinePolicy {
         return reports;
     }
 
-    /** Two voters of which neither is isolated both reach one of these. */
+    /** The voters that can relay reports. Any two voters that are not isolated both reach at least one of these. */
     List<String> relays() {
         return voters.stream().filter(voter -> !cuts.containsKey(voter)).toList();
     }
@@ -260,7 +262,7 @@ final class QuarantinePolicy {
         return theirs.quarantined() != cut.causedByThisNode() ? theirs.quarantined() : self.compareTo(peer) > 0;
     }
 
-    /** The voters that run and are cut off, of a group in which this node is isolated; else empty. */
+    /** The running voters that this node is cut off from, in a group in which it is isolated; otherwise empty. */
     private List<String> isolatedFrom() {
         for (Voters group : groups) {
             List<String> cutOff = new ArrayList<>();

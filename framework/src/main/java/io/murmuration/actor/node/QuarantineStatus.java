@@ -8,7 +8,7 @@ import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says whether this node must restart because of an Artery quarantine. Thread-safe; one per ActorSystem.
+ * Reports whether this node must restart because of an Artery quarantine. Thread-safe; one per ActorSystem.
  *
  * @since 0.1.0
  */
@@ -23,16 +23,16 @@ public final class QuarantineStatus implements Extension {
      * Returns the status of an ActorSystem.
      *
      * @param system the node's ActorSystem, classic or typed
-     * @return always the same for one system
+     * @return the system's single instance
      */
     public static QuarantineStatus get(ClassicActorSystemProvider system) {
         return ID.get(system);
     }
 
     /**
-     * Returns why this node must restart. Of the two ends of a quarantine, only one is asked to.
+     * Returns why this node must restart. Only one of the two ends of a quarantine is asked to restart.
      *
-     * @return the reason and the remedy; empty if there is no quarantine, or if the other end is to restart
+     * @return the reason and the remedy; empty if there is no quarantine, or if the other end must restart
      */
     public Optional<String> restartReason() {
         return Optional.ofNullable(reason);

@@ -39,7 +39,8 @@ class BusyGroupsTest {
 
     @Test
     void refusesANegativeNumber() {
-        assertThatThrownBy(() -> new BusyGroups(-1)).hasMessageContainingAll(BusyGroups.KEY, "-1", "0 for never");
+        assertThatThrownBy(() -> new BusyGroups(-1))
+                .hasMessageContainingAll(BusyGroups.KEY, "-1", "0 to disable" + " gathering");
     }
 
     private static GatewayFixture busy(ActorTestKit kit) {

@@ -151,7 +151,7 @@ class GatewayQueryTest {
         assertThat(fixture.told("web", Answer.class).reply())
                 .isInstanceOfSatisfying(
                         Reply.Declined.class,
-                        declined -> assertThat(declined.reason()).contains("java.lang.Long is no query"));
+                        declined -> assertThat(declined.reason()).contains("java.lang.Long is not a query"));
     }
 
     @Test
@@ -213,13 +213,13 @@ class GatewayQueryTest {
         fixture.gateway.tell(new GatewayMessage.ReplicaDown("waiting", "It waits to be added."));
         asked(text("Sum"), 5);
         assertThat(fixture.told("web", QueryRefused.class))
-                .isEqualTo(new QueryRefused(WEB, 5, Refusal.CLOSED, "n1 says: It waits to be added."));
+                .isEqualTo(new QueryRefused(WEB, 5, Refusal.CLOSED, "n1 reports: It waits to be added."));
 
         fixture.up();
         fixture.gateway.tell(new GatewayMessage.ReplicaDown("stopped", "It failed."));
         asked(text("Sum"), 6);
 
-        assertThat(fixture.told("web", QueryRefused.class).why()).isEqualTo("n1 says: It failed.");
+        assertThat(fixture.told("web", QueryRefused.class).why()).isEqualTo("n1 reports: It failed.");
     }
 
     @Test

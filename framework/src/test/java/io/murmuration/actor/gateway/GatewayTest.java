@@ -234,10 +234,10 @@ class GatewayTest {
         failing.up();
 
         assertThat(failure(failing.replica.ask(new Add(5), Duration.ofMillis(100))))
-                .hasMessageEndingWith("since this node's replica has stopped: The fold of Add burns.");
+                .hasMessageEndingWith("since this node's replica stopped: The fold of Add burns.");
         assertThat(failing.next("n2", Propose.class).proposals()).hasSize(1);
         assertThat(result(failing.replica.status()).why())
-                .endsWith("started anew after it had stopped: The fold of Add burns.");
+                .endsWith("restarted after it had stopped: The fold of Add burns.");
 
         CompletionStage<Long> asked = failing.replica.ask(new Add(7));
         failing.reply(failing.next("n2", Propose.class), 3, new Reply.Replied(text("7")));
@@ -434,13 +434,13 @@ class GatewayTest {
                 .tell(new StatusPart.OfElection(new View(Role.LEADER, 7, "n1", null, Health.WELL, List.of())));
 
         Explanation partial = explained.toCompletableFuture().get(30, TimeUnit.SECONDS);
-        assertThat(partial.summary()).isEqualTo("n1 leads term 7.");
+        assertThat(partial.summary()).isEqualTo("n1 is the leader in term 7.");
         assertThat(partial.findings())
                 .containsExactly(new Finding(
                         Finding.Kind.STALLED,
                         "n1",
-                        "No answer from this node's Log, Machine, Snapshots within 1500 ms: its disk, its fold or its"
-                                + " processor is stuck."));
+                        "No response from this node's Log, Machine, Snapshots within 1500 ms: the disk or a fold is"
+                                + " stuck, or the CPU is overloaded. Take a thread dump."));
     }
 
     @Test

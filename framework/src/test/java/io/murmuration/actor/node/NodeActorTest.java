@@ -87,7 +87,7 @@ final class NodeActorTest {
         assertThat(failure(wrong))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("The actors of group wrong cannot be started", "no.such.dispatcher");
-        assertThat(failure(stopped)).hasMessageContaining("wrong does not run on this node");
+        assertThat(failure(stopped)).hasMessageContaining("wrong is not running on this node");
         assertThat(failed).isEmpty();
     }
 
@@ -138,7 +138,7 @@ final class NodeActorTest {
 
         again.get(10, TimeUnit.SECONDS);
         one.get(10, TimeUnit.SECONDS);
-        assertThat(failure(late)).hasMessage("This node is being stopped; it starts no group.");
+        assertThat(failure(late)).hasMessage("This node is shutting down and cannot start a group.");
     }
 
     @Test
@@ -152,6 +152,6 @@ final class NodeActorTest {
                         .stop("none")
                         .toCompletableFuture()
                         .get(10, TimeUnit.SECONDS))
-                .hasMessageContaining("none does not run on this node");
+                .hasMessageContaining("none is not running on this node");
     }
 }

@@ -93,7 +93,7 @@ class NodeClientTest {
         assertThat(GatewayFixture.result(murmuration.stop("bank"))).isNull();
         assertThatThrownBy(() -> murmuration.client("bank", Change.class))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("This node has been stopped; it starts no group.");
+                .hasMessage("This node has been stopped and cannot start a group.");
     }
 
     @Test
