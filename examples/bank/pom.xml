@@ -65,7 +65,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What the launcher runs: the jars as they are, since Pekko reads its versions from their manifests. -->
+        <!-- The launcher script uses the original jars, because Pekko reads its versions from their manifests. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

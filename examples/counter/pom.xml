@@ -50,7 +50,7 @@
             <executions>
               <execution>
                 <id>run</id>
-                <!-- After "compile" has brought the classes of all modules up to date, as its last step. -->
+                <!-- Runs as the last step of "compile", when the classes of all modules are up to date. -->
                 <phase>compile</phase>
                 <goals>
                   <goal>exec</goal>

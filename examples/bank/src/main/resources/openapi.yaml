@@ -7,11 +7,11 @@ info:
     url: https://www.apache.org/licenses/LICENSE-2.0.txt
   description: |
     A ledger of accounts in whole cents, replicated on several nodes. Any node answers any request. Money is conserved, no
-    balance goes below zero, and a payment is carried out once per Idempotency-Key. A key is remembered for at least 24 hours,
+    balance goes below zero, and a payment is executed once per Idempotency-Key. A key is remembered for at least 24 hours,
     unless 1,000,000 payments follow, and often for far longer: never use one for a second payment.
 
-    Errors are application/problem+json (RFC 9457). "not-applied" was surely without effect; after "outcome-unknown" ask
-    again with the same Idempotency-Key.
+    Errors are application/problem+json (RFC 9457). After "not-applied", the request had no effect. After "outcome-unknown",
+    retry with the same Idempotency-Key.
 servers:
   - url: http://127.0.0.1:8081
 paths:
@@ -25,13 +25,13 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: It is open already.
+          description: The account was already open.
           content:
             application/json:
               schema:
                 $ref: '#/components/schemas/Account'
         '201':
-          description: It was opened.
+          description: The account was opened.
           content:
             application/json:
               schema:
@@ -50,7 +50,7 @@ paths:
           $ref: '#/components/responses/outcomeUnknown'
     get:
       operationId: balance
-      summary: What is in an account. Linearizable, unless asked otherwise.
+      summary: Returns the balance of an account. Linearizable by default.
       parameters:
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
@@ -74,7 +74,7 @@ paths:
       - $ref: '#/components/parameters/id'
     post:
       operationId: deposit
-      summary: Brings money in from outside.
+      summary: Deposits money into an account.
       parameters:
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/timeout'
@@ -82,7 +82,7 @@ paths:
         $ref: '#/components/requestBodies/amount'
       responses: &payment
         '200':
-          description: It was carried out; the balance is that right after.
+          description: The payment was executed. Returns the balance right after it.
           headers: &key
             Idempotency-Key:
               $ref: '#/components/headers/idempotencyKey'
@@ -111,7 +111,7 @@ paths:
       - $ref: '#/components/parameters/id'
     post:
       operationId: withdraw
-      summary: Takes money out; "insufficient-funds" if there is less.
+      summary: Withdraws money. Fails with "insufficient-funds" if the balance is too low.
       parameters:
         - $ref: '#/components/parameters/idempotencyKey'
         - $ref: '#/components/parameters/timeout'
@@ -142,7 +142,7 @@ paths:
                   $ref: '#/components/schemas/Amount'
       responses:
         '200':
-          description: It was carried out; the balances are those right after.
+          description: The payment was executed. Returns the balances right after it.
           headers: *key
           content:
             application/json:
@@ -175,17 +175,17 @@ paths:
   /accounts:
     get:
       operationId: accounts
-      summary: All accounts, sorted by id, in pages. Each page is a read of its own.
+      summary: All accounts, sorted by id, in pages. Each page is a separate read.
       parameters:
         - name: after
           in: query
-          description: The id behind which the page begins; empty for the first page.
+          description: The id after which the page begins; empty for the first page.
           schema:
             type: string
             maxLength: 64
         - name: limit
           in: query
-          description: How many accounts at most.
+          description: The maximum number of accounts.
           schema:
             type: integer
             minimum: 1
@@ -195,7 +195,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: A page; its "next" is the "after" of the next page, or null behind the last.
+          description: A page; its "next" is the "after" of the next page, or null on the last page.
           content:
             application/json:
               schema:
@@ -220,7 +220,7 @@ paths:
   /total:
     get:
       operationId: total
-      summary: How many accounts there are and the sum of their balances. Linearizable, unless asked otherwise.
+      summary: Returns the number of accounts and the sum of their balances. Linearizable by default.
       parameters:
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
@@ -249,12 +249,12 @@ paths:
   /events:
     get:
       operationId: events
-      summary: What this node sees of the group, as it changes. Never ends by itself.
+      summary: Streams this node's view of the group as it changes. The stream does not end by itself.
       responses:
         '200':
           description: |
-            Events named "status", each with one JSON object as data, the first at once; lines that begin with a colon in
-            between, at least each five seconds.
+            Events named "status", each with one JSON object as data. The first is sent at once. A comment line
+            is sent after five idle seconds.
           content:
             text/event-stream:
               schema:
@@ -262,10 +262,10 @@ paths:
   /explain:
     get:
       operationId: explain
-      summary: What is wrong with the group as this node sees it, in words; within two seconds, whatever hangs.
+      summary: Returns this node's diagnosis of the group within two seconds, even if parts of the replica hang.
       responses:
         '200':
-          description: No finding if all is well.
+          description: The diagnosis. It has no findings if the replica is healthy.
           content:
             application/json:
               schema:
@@ -284,7 +284,7 @@ paths:
   /:
     get:
       operationId: welcome
-      summary: A page for people.
+      summary: Returns a welcome message.
       responses:
         '200':
           description: A short text.
@@ -311,7 +311,7 @@ components:
     consistency:
       name: consistency
       in: query
-      description: local reads this node as it is, possibly behind, and also while there is no leader.
+      description: With local, the node returns its own state, which may be stale. This works without a leader.
       schema:
         type: string
         enum: [linearizable, local]
@@ -319,7 +319,7 @@ components:
     idempotencyKey:
       name: Idempotency-Key
       in: header
-      description: What this payment is known by. Made up when there is none.
+      description: Identifies this payment across retries. The node generates one if it is missing.
       schema:
         type: string
         minLength: 1
@@ -327,7 +327,7 @@ components:
         pattern: '^[!-~]([ -~]*[!-~])?$'
   headers:
     idempotencyKey:
-      description: The request's own, or the one that was made up; also on errors.
+      description: The request's key, or the generated one. Also sent with errors.
       schema:
         type: string
   requestBodies:
@@ -354,11 +354,11 @@ components:
       content: *problem
     rejected:
       description: |
-        The ledger said no: "insufficient-funds", "balance-overflow", or "idempotency-conflict" if the key was used for another
+        The ledger refused the payment: "insufficient-funds", "balance-overflow", or "idempotency-conflict" if the key was used for another
         payment.
       content: *problem
     tooSlow:
-      description: The body did not arrive within ten seconds ("too-slow"); surely without effect. Send it again.
+      description: The body did not arrive within ten seconds ("too-slow"). The request had no effect and is safe to retry.
       content: *problem
     tooLarge:
       description: |
@@ -366,17 +366,17 @@ components:
         node answers at once and discards the rest of the body for up to 60 seconds.
       content: *problem
     overloaded:
-      description: Too much is under way ("overloaded"); surely without effect. Ask again after Retry-After.
+      description: Too many requests are in flight ("overloaded"). The request had no effect. Retry after Retry-After.
       headers:
         Retry-After:
           schema:
             type: integer
       content: *problem
     notApplied:
-      description: Surely without effect ("not-applied"), for example as there is no leader. Ask again.
+      description: The request had no effect ("not-applied"), for example because there is no leader. It is safe to retry.
       content: *problem
     outcomeUnknown:
-      description: It may have taken effect ("outcome-unknown"). Ask again with the same Idempotency-Key.
+      description: The request may have taken effect ("outcome-unknown"). Retry with the same Idempotency-Key.
       content: *problem
   schemas:
     AccountId:
@@ -430,7 +430,7 @@ components:
           type: string
         field:
           type: string
-          description: Which part of the request is wrong; "body" for all of it.
+          description: Which part of the request is wrong; "body" for the whole body.
         index:
           $ref: '#/components/schemas/Index'
     Explanation:
@@ -440,16 +440,16 @@ components:
         group: {type: string}
         node: {type: string}
         well: {type: boolean, description: Whether there is no finding.}
-        summary: {type: string, description: Who leads which term, and how far this node is.}
+        summary: {type: string, description: 'The leader, the term and the progress of this node.'}
         findings:
           type: array
           items:
             type: object
             required: [kind, about, sentence]
             properties:
-              kind: {type: string, description: 'One of a few words, for example NO_LEADER or MEMBER_BEHIND.'}
+              kind: {type: string, description: 'The kind of finding, for example NO_LEADER or MEMBER_BEHIND.'}
               about: {type: string, nullable: true, description: The node that it is about.}
-              sentence: {type: string, description: 'What is wrong, with the values, and what can be done.'}
+              sentence: {type: string, description: 'The problem, its values and the remedy.'}
     View:
       type: object
       properties:
@@ -481,28 +481,28 @@ components:
         logBytes:
           type: integer
           format: int64
-          description: The log in memory.
+          description: The size of the log in memory.
         diskBytes:
           type: integer
           format: int64
-          description: The node's data folder.
+          description: The size of the node's data directory.
         members:
           type: array
           items:
             type: string
         matched:
           type: object
-          description: On the leader, up to which index each other member is known to hold the log.
+          description: On the leader, the highest index known to be replicated on each other member.
           additionalProperties:
             type: integer
             format: int64
         why:
           type: string
           nullable: true
-          description: Why there is no leader, or why the replica does not take part.
+          description: Why there is no leader, or why the replica does not participate.
         window:
           type: object
-          description: How far back payment ids are remembered; missing while the machine does not answer.
+          description: How far back payment ids are remembered; missing while the state machine does not respond.
           properties:
             payments:
               type: integer

@@ -6,7 +6,7 @@
       <pattern>%-5level %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Nodes that come up one after the other find the next one not there yet. -->
+  <!-- The nodes start one after another, so Pekko would warn of peers that are not up yet. -->
   <logger name="org.apache.pekko" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>

@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The command line of the bank. The commands that are one request each are its methods. */
+/** The bank's command line. The subcommands that send a single request are methods of this class. */
 @Command(
         name = "bank",
         description = "A bank that is replicated on five nodes.",
@@ -42,13 +42,13 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:done",
-            "1:rejected, not carried out, or a check failed",
+            "1:rejected, not applied, or a check failed",
             "2:usage",
-            "3:the outcome is unknown: ask again with the same key"
+            "3:the outcome is unknown: retry with the same key"
         })
 public final class BankMain implements Runnable {
     /**
-     * Runs a command and ends the process.
+     * Runs a command and exits the process.
      *
      * @param arguments the command and its options
      */
@@ -75,7 +75,7 @@ public final class BankMain implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Name a command; for example \"bank demo\".");
+        throw new ParameterException(spec.commandLine(), "Specify a command, for example \"bank demo\".");
     }
 
     @Spec
@@ -88,21 +88,21 @@ public final class BankMain implements Runnable {
         return ask(connection, Call.open(account(account)));
     }
 
-    @Command(name = "deposit", description = "Brings money in.", mixinStandardHelpOptions = true)
+    @Command(name = "deposit", description = "Deposits money into an account.", mixinStandardHelpOptions = true)
     int deposit(
             @Parameters(paramLabel = "ACCOUNT") String account,
             @Parameters(paramLabel = "CENTS") long cents,
-            @Option(names = "--key", description = "What the payment is known by, to ask again.") @Nullable String key,
+            @Option(names = "--key", description = "The idempotency key, for safe retries.") @Nullable String key,
             @Mixin Connection connection)
             throws InterruptedException {
         return ask(connection, Call.payment(null, account(account), amount(cents), key(key)));
     }
 
-    @Command(name = "withdraw", description = "Takes money out.", mixinStandardHelpOptions = true)
+    @Command(name = "withdraw", description = "Withdraws money from an account.", mixinStandardHelpOptions = true)
     int withdraw(
             @Parameters(paramLabel = "ACCOUNT") String account,
             @Parameters(paramLabel = "CENTS") long cents,
-            @Option(names = "--key", description = "What the payment is known by, to ask again.") @Nullable String key,
+            @Option(names = "--key", description = "The idempotency key, for safe retries.") @Nullable String key,
             @Mixin Connection connection)
             throws InterruptedException {
         return ask(connection, Call.payment(account(account), null, amount(cents), key(key)));
@@ -116,19 +116,19 @@ public final class BankMain implements Runnable {
             @Parameters(paramLabel = "FROM") String from,
             @Parameters(paramLabel = "TO") String to,
             @Parameters(paramLabel = "CENTS") long cents,
-            @Option(names = "--key", description = "What the payment is known by, to ask again.") @Nullable String key,
+            @Option(names = "--key", description = "The idempotency key, for safe retries.") @Nullable String key,
             @Mixin Connection connection)
             throws InterruptedException {
         if (from.equals(to)) {
-            throw usage("The money must go to another account than it comes from.");
+            throw usage("The source and destination accounts must differ.");
         }
         return ask(connection, Call.payment(account(from), account(to), amount(cents), key(key)));
     }
 
-    @Command(name = "balance", description = "What is in an account.", mixinStandardHelpOptions = true)
+    @Command(name = "balance", description = "Shows the balance of an account.", mixinStandardHelpOptions = true)
     int balance(
             @Parameters(paramLabel = "ACCOUNT") String account,
-            @Option(names = "--local", description = "What one node knows, possibly behind.") boolean local,
+            @Option(names = "--local", description = "Read one node's state, which may be stale.") boolean local,
             @Mixin Connection connection)
             throws InterruptedException {
         return ask(connection, Call.get("/accounts/" + account(account) + (local ? "?consistency=local" : "")));
@@ -136,7 +136,7 @@ public final class BankMain implements Runnable {
 
     @Command(
             name = "total",
-            description = "How many accounts there are, and the sum of their balances.",
+            description = "Shows the number of accounts and the sum of their balances.",
             mixinStandardHelpOptions = true)
     int total(@Mixin Connection connection) throws InterruptedException {
         return ask(connection, Call.get("/total"));
@@ -153,7 +153,7 @@ public final class BankMain implements Runnable {
             if (connection.json()) {
                 out.println(answered.body());
             } else if (answered.carriedOut()) {
-                out.println(words(answered));
+                out.println(describe(answered));
             } else {
                 err.println("Refused: " + answered.code() + ". "
                         + answered.body().path("detail").asText(""));
@@ -161,17 +161,17 @@ public final class BankMain implements Runnable {
             return answered.carriedOut() ? Exit.DONE : Exit.REJECTED;
         }
         if (reply instanceof Reply.NotApplied notApplied) {
-            err.println("Not carried out: " + notApplied.why() + ". Surely without effect: ask again.");
+            err.println("Not applied: " + notApplied.why() + ". The request had no effect and is safe to retry.");
             return Exit.REJECTED;
         }
         err.println("Outcome unknown: " + ((Reply.Unknown) reply).why() + ".");
         if (call.key() != null) {
-            err.println("Ask again with --key " + call.key() + "; it is carried out once at most.");
+            err.println("Retry with --key " + call.key() + "; the payment is executed at most once.");
         }
         return Exit.UNKNOWN;
     }
 
-    private static String words(Reply.Answered answered) {
+    private static String describe(Reply.Answered answered) {
         JsonNode body = answered.body();
         String index = body.has("index") ? " (index " + body.path("index").asText() + ")" : "";
         if (body.has("total")) {
@@ -179,19 +179,20 @@ public final class BankMain implements Runnable {
                     + body.path("total").asText() + " cents" + index;
         }
         if (body.has("from")) {
-            return words(body.path("from")) + ", " + words(body.path("to")) + index;
+            return describe(body.path("from")) + ", " + describe(body.path("to")) + index;
         }
         String opened = answered.status() == 201 ? ", opened" : "";
-        return words(body) + opened + index;
+        return describe(body) + opened + index;
     }
 
-    private static String words(JsonNode account) {
+    private static String describe(JsonNode account) {
         return account.path("account").asText() + ": " + account.path("balance").asText() + " cents";
     }
 
     private String account(String id) {
         if (!BankCommand.ACCOUNT.matcher(id).matches()) {
-            throw usage("\"" + id + "\" is no account id; it has 1 to 64 letters, digits, hyphens and underscores.");
+            throw usage("\"" + id + "\" is not a valid account id; use 1 to 64 letters, digits, hyphens and"
+                    + " underscores.");
         }
         return id;
     }

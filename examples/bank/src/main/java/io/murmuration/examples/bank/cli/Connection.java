@@ -13,9 +13,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options of each command that asks the bank something. */
+/** The options of every command that sends requests to the bank. */
 final class Connection {
-    private static final Duration TRY_AT_MOST = Duration.ofSeconds(3);
+    private static final Duration ATTEMPT_TIMEOUT_MAX = Duration.ofSeconds(3);
 
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -24,7 +24,7 @@ final class Connection {
     @Option(
             names = "--url",
             paramLabel = "URL",
-            description = "A node to ask; repeatable. Default: the nodes of --dir.")
+            description = "The URL of a node; repeatable. Default: the nodes recorded in --dir.")
     private List<String> urls = new ArrayList<>();
 
     @Option(
@@ -32,17 +32,17 @@ final class Connection {
             paramLabel = "TIME",
             defaultValue = "10s",
             converter = DurationConverter.class,
-            description = "How long to try, like 500ms, 5s or 1m. Default: ${DEFAULT-VALUE}.")
+            description = "How long to retry, such as 500ms, 5s or 1m. Default: ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ofSeconds(10);
 
-    @Option(names = "--json", description = "Print the answer as JSON.")
+    @Option(names = "--json", description = "Print the response as JSON.")
     private boolean json;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "bank-data",
-            description = "The state folder of the nodes. Default: ${DEFAULT-VALUE}.")
+            description = "The nodes' data directory. Default: ${DEFAULT-VALUE}.")
     private Path dir = Path.of("bank-data");
 
     Duration timeout() {
@@ -86,6 +86,6 @@ final class Connection {
 
     BankClient client() {
         Duration share = timeout.dividedBy(2);
-        return new BankClient(urls(), share.compareTo(TRY_AT_MOST) < 0 ? share : TRY_AT_MOST);
+        return new BankClient(urls(), share.compareTo(ATTEMPT_TIMEOUT_MAX) < 0 ? share : ATTEMPT_TIMEOUT_MAX);
     }
 }

@@ -4,8 +4,8 @@ import java.io.PrintWriter;
 import java.util.Locale;
 
 /**
- * Tells a person what happens: lines, and a bar of progress below them. Where there is no terminal the bar becomes a
- * line at each tenth. Thread-safe.
+ * Prints messages with a progress bar below them. Without a terminal, it prints a line for every 10 % instead of the
+ * bar. Thread-safe.
  */
 public final class Console {
     private static final int WIDTH = 30;
@@ -19,10 +19,10 @@ public final class Console {
     private int tenth = -1;
 
     /**
-     * A console.
+     * Creates a console.
      *
      * @param out where to write
-     * @param terminal whether a person sees it as it comes
+     * @param terminal whether the output is an interactive terminal
      */
     public Console(PrintWriter out, boolean terminal) {
         this.out = out;
@@ -30,7 +30,7 @@ public final class Console {
     }
 
     /**
-     * A console on the standard error stream; the launcher says whether it is a terminal.
+     * Creates a console on standard error. The launcher script sets {@code bank.terminal} if that is a terminal.
      *
      * @param out the stream
      * @return the console
@@ -40,9 +40,9 @@ public final class Console {
     }
 
     /**
-     * Writes a line.
+     * Prints a line.
      *
-     * @param line what to say
+     * @param line the text
      */
     public synchronized void say(String line) {
         if (bar.isEmpty()) {
@@ -56,11 +56,11 @@ public final class Console {
     }
 
     /**
-     * Moves the bar.
+     * Updates the progress bar.
      *
-     * @param done how much is done
-     * @param all how much there is
-     * @param note what to say behind the bar
+     * @param done the completed units of work
+     * @param all the total units of work
+     * @param note the text after the bar
      */
     public synchronized void progress(long done, long all, String note) {
         int percent = all == 0 ? 100 : (int) (100 * done / all);
@@ -84,7 +84,7 @@ public final class Console {
         out.flush();
     }
 
-    /** Leaves the bar where it is; what follows goes below it. */
+    /** Ends the progress bar; later output goes below it. */
     public synchronized void endProgress() {
         if (!bar.isEmpty()) {
             out.println();

@@ -20,14 +20,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The main job: five processes carry out a file of payments, lose their leader, and lose nothing else. */
+/** Runs the demo: five processes execute a file of payments and lose their leader, but no payment. */
 @Command(
         name = "demo",
         description = {
-            "Starts five nodes in a fresh folder, carries out data/payments.csv, kills the leader in mid-load,"
-                    + " pauses another",
-            "node, checks every answer, and wipes a node's disk. Exit code 0 only if nothing was lost, nothing was",
-            "done twice, and the wiped node votes nowhere."
+            "Starts five nodes in a new directory, executes data/payments.csv, kills the leader under load, pauses"
+                    + " another",
+            "node, checks every reply, and wipes a node's disk. Exits with 0 only if no payment was lost or",
+            "executed twice, and the wiped node did not vote."
         },
         mixinStandardHelpOptions = true)
 final class DemoCommand implements Callable<Integer> {
@@ -40,10 +40,13 @@ final class DemoCommand implements Callable<Integer> {
     @Mixin
     private final PortOptions ports = new PortOptions();
 
-    @Option(names = "--file", paramLabel = "FILE", description = "Other payments than data/payments.csv.")
+    @Option(names = "--file", paramLabel = "FILE", description = "A payment file to use instead of data/payments.csv.")
     private @Nullable Path file;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Another folder than a fresh one; it is kept.")
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "A directory to use and keep, instead of a temporary" + " one.")
     private @Nullable Path dir;
 
     @Override
@@ -52,20 +55,20 @@ final class DemoCommand implements Callable<Integer> {
         PaymentFile payments = payments();
         Path given = dir;
         boolean own = given == null;
-        Path folder = given == null ? Files.createTempDirectory("bank-demo-") : given;
+        Path directory = given == null ? Files.createTempDirectory("bank-demo-") : given;
         Fleet fleet;
         try {
-            fleet = Fleet.open(folder, ports.nodes(NODES), UpCommand.command(), line -> {});
+            fleet = Fleet.open(directory, ports.nodes(NODES), UpCommand.command(), line -> {});
         } catch (FleetException e) {
             if (own) {
-                delete(folder);
+                delete(directory);
             }
             throw e;
         }
         AtomicBoolean over = new AtomicBoolean();
-        Thread stop = new Thread(() -> stop(fleet, folder, own, over), "bank-stop");
+        Thread stop = new Thread(() -> stop(fleet, directory, own, over), "bank-stop");
         Runtime.getRuntime().addShutdownHook(stop);
-        console.say("The nodes' data and logs are in " + folder + ".");
+        console.say("The nodes' data and logs are in " + directory + ".");
         List<String> failures;
         boolean interrupted;
         try {
@@ -79,32 +82,33 @@ final class DemoCommand implements Callable<Integer> {
             return Exit.REJECTED;
         }
         fleet.close();
-        return conclude(console, folder, own, failures);
+        return conclude(console, directory, own, failures);
     }
 
-    /** Whoever sets {@code over} first sees to the folder: Ctrl-C leaves nothing behind, a failure leaves the logs. */
-    private static void stop(Fleet fleet, Path folder, boolean own, AtomicBoolean over) {
+    /** The thread that sets {@code over} first cleans up: Ctrl-C deletes the directory, a failure keeps the logs. */
+    private static void stop(Fleet fleet, Path directory, boolean own, AtomicBoolean over) {
         boolean interrupted = over.compareAndSet(false, true);
         fleet.close();
         if (interrupted && own) {
             try {
-                delete(folder);
+                delete(directory);
             } catch (IOException | UncheckedIOException e) {
-                System.err.println("The folder " + folder + " cannot be deleted (" + e + ").");
+                System.err.println("The directory " + directory + " cannot be deleted (" + e + ").");
             }
         }
     }
 
-    private static int conclude(Console console, Path folder, boolean own, List<String> failures) throws IOException {
+    private static int conclude(Console console, Path directory, boolean own, List<String> failures)
+            throws IOException {
         console.endProgress();
         if (!failures.isEmpty()) {
             failures.forEach(failure -> console.say("FAILED: " + failure));
-            console.say("The nodes' data and logs are kept in " + folder + ".");
+            console.say("The nodes' data and logs are kept in " + directory + ".");
             return Exit.REJECTED;
         }
-        console.say("Everything holds: nothing acknowledged was lost, and nothing was carried out twice.");
+        console.say("All checks passed: no acknowledged payment was lost, and none was executed twice.");
         if (own) {
-            delete(folder);
+            delete(directory);
         }
         return Exit.DONE;
     }
@@ -112,13 +116,13 @@ final class DemoCommand implements Callable<Integer> {
     private PaymentFile payments() throws IOException {
         Path path = file == null ? Path.of(System.getProperty("bank.home", "."), "data", "payments.csv") : file;
         if (!Files.isReadable(path) || Files.isDirectory(path)) {
-            throw new FleetException("The file " + path + " cannot be read; name another by --file.");
+            throw new FleetException("The file " + path + " cannot be read; choose another with --file.");
         }
         return PaymentFile.scan(path);
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path path : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }

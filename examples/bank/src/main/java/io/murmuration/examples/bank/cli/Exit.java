@@ -1,6 +1,6 @@
 package io.murmuration.examples.bank.cli;
 
-/** What the exit codes of the command line mean. */
+/** The exit codes of the command line. */
 final class Exit {
     static final int DONE = 0;
     static final int REJECTED = 1;

@@ -17,13 +17,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Sentences: what each node says is wrong with the group. The leader knows most. */
-@Command(
-        name = "explain",
-        description = "What is wrong with the group, in the words of each node.",
-        mixinStandardHelpOptions = true)
+/** Prints each node's diagnosis of the group. The leader's is the most complete. */
+@Command(name = "explain", description = "Shows each node's diagnosis of the group.", mixinStandardHelpOptions = true)
 final class ExplainCommand implements Callable<Integer> {
-    private static final Duration ANSWER_AT_MOST = Duration.ofSeconds(3);
+    private static final Duration RESPONSE_TIMEOUT_MAX = Duration.ofSeconds(3);
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -32,45 +29,45 @@ final class ExplainCommand implements Callable<Integer> {
     @Mixin
     private final Connection connection = new Connection();
 
-    private record Said(String name, Optional<NodeExplanation> explanation) {}
+    private record Diagnosis(String name, Optional<NodeExplanation> explanation) {}
 
     @Override
     public Integer call() {
-        List<Said> said = ask();
+        List<Diagnosis> diagnoses = ask();
         PrintWriter out = spec.commandLine().getOut();
         if (connection.json()) {
             ArrayNode all = new ObjectMapper().createArrayNode();
-            said.forEach(one -> one.explanation().ifPresent(explanation -> all.add(explanation.json())));
+            diagnoses.forEach(one -> one.explanation().ifPresent(explanation -> all.add(explanation.json())));
             out.println(all);
         } else {
-            for (Said one : said) {
+            for (Diagnosis one : diagnoses) {
                 List<String> sentences = one.explanation()
                         .map(NodeExplanation::sentences)
-                        .orElse(List.of(
-                                "This node does not answer: start it, or look whether its port can be reached."));
+                        .orElse(List.of("This node does not respond: start it, or check that its port is reachable."));
                 sentences.forEach(sentence -> out.printf("%-5s %s%n", one.name(), sentence));
             }
         }
-        return said.stream().anyMatch(one -> one.explanation().isPresent()) ? Exit.DONE : Exit.REJECTED;
+        return diagnoses.stream().anyMatch(one -> one.explanation().isPresent()) ? Exit.DONE : Exit.REJECTED;
     }
 
-    private List<Said> ask() {
-        Duration limit = connection.timeout().compareTo(ANSWER_AT_MOST) < 0 ? connection.timeout() : ANSWER_AT_MOST;
+    private List<Diagnosis> ask() {
+        Duration limit =
+                connection.timeout().compareTo(RESPONSE_TIMEOUT_MAX) < 0 ? connection.timeout() : RESPONSE_TIMEOUT_MAX;
         Optional<RunFile> runFile = RunFile.read(connection.dir());
-        List<CompletableFuture<Said>> asked = new ArrayList<>();
+        List<CompletableFuture<Diagnosis>> asked = new ArrayList<>();
         for (URI url : connection.urls()) {
-            asked.add(CompletableFuture.supplyAsync(() -> said(url, runFile, limit)));
+            asked.add(CompletableFuture.supplyAsync(() -> diagnose(url, runFile, limit)));
         }
         return asked.stream().map(CompletableFuture::join).toList();
     }
 
-    private static Said said(URI url, Optional<RunFile> runFile, Duration limit) {
+    private static Diagnosis diagnose(URI url, Optional<RunFile> runFile, Duration limit) {
         String name = runFile.flatMap(file -> file.nodes().stream()
                         .filter(node -> node.spec().url().equals(url))
                         .findFirst())
                 .map(node -> node.spec().id())
                 .orElse(url.getAuthority());
         Optional<NodeExplanation> explanation = NodeExplanation.of(url, limit);
-        return new Said(explanation.map(NodeExplanation::node).orElse(name), explanation);
+        return new Diagnosis(explanation.map(NodeExplanation::node).orElse(name), explanation);
     }
 }

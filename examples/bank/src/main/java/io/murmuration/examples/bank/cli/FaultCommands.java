@@ -16,14 +16,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Does to a node what the world may do to it. */
+/** The commands that inject faults: kill, pause, resume and restart a node. */
 final class FaultCommands {
     private static final Duration START_WITHIN = Duration.ofSeconds(60);
-    private static final long LOOK_EACH_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private FaultCommands() {}
 
-    /** Which node. */
+    /** The options that select a node. */
     private static final class Target {
         @Parameters(paramLabel = "NODE", description = "The node, for example n1.")
         private String node = "";
@@ -32,20 +32,20 @@ final class FaultCommands {
                 names = "--dir",
                 paramLabel = "DIR",
                 defaultValue = "bank-data",
-                description = "The state folder of the nodes. Default: ${DEFAULT-VALUE}.")
+                description = "The nodes' data directory. Default: ${DEFAULT-VALUE}.")
         private Path dir = Path.of("bank-data");
 
         RunFile runFile() {
             return RunFile.read(dir)
                     .filter(file -> file.launcher().find().isPresent())
-                    .orElseThrow(() -> new FleetException(
-                            "No bank runs in " + dir + "; start one by \"bank up\", or name its folder by --dir."));
+                    .orElseThrow(() -> new FleetException("No bank is running in " + dir
+                            + "; start one with \"bank up\", or give its directory" + " with --dir."));
         }
 
         RunFile.Running running() {
             RunFile file = runFile();
             return file.node(node)
-                    .orElseThrow(() -> new FleetException("There is no node " + node + "; there are "
+                    .orElseThrow(() -> new FleetException("There is no node " + node + "; the nodes are "
                             + file.nodes().stream()
                                     .map(other -> other.spec().id())
                                     .toList() + "."));
@@ -54,7 +54,7 @@ final class FaultCommands {
         ProcessRef process() {
             ProcessRef process = running().process();
             if (process == null || process.find().isEmpty()) {
-                throw new FleetException(node + " does not run; start it by \"bank restart " + node + "\".");
+                throw new FleetException(node + " is not running; start it with \"bank restart " + node + "\".");
             }
             return process;
         }
@@ -72,7 +72,6 @@ final class FaultCommands {
         return Exit.DONE;
     }
 
-    /** SIGKILL. */
     @Command(name = "kill", description = "Kills a node (SIGKILL).", mixinStandardHelpOptions = true)
     static final class Kill implements Callable<Integer> {
         @Spec
@@ -89,8 +88,7 @@ final class FaultCommands {
         }
     }
 
-    /** SIGSTOP. */
-    @Command(name = "pause", description = "Stops a node where it is (SIGSTOP).", mixinStandardHelpOptions = true)
+    @Command(name = "pause", description = "Pauses a node (SIGSTOP).", mixinStandardHelpOptions = true)
     static final class Pause implements Callable<Integer> {
         @Spec
         @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -106,8 +104,7 @@ final class FaultCommands {
         }
     }
 
-    /** SIGCONT. */
-    @Command(name = "resume", description = "Lets a paused node go on (SIGCONT).", mixinStandardHelpOptions = true)
+    @Command(name = "resume", description = "Resumes a paused node (SIGCONT).", mixinStandardHelpOptions = true)
     static final class Resume implements Callable<Integer> {
         @Spec
         @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -119,14 +116,14 @@ final class FaultCommands {
         @Override
         public Integer call() {
             target.requireDone(target.process().resume(), "resumed");
-            return done(spec, target.node + " goes on.");
+            return done(spec, target.node + " was resumed.");
         }
     }
 
-    /** Killed if it runs, and started again by its launcher, so that it ends with it. */
+    /** The launcher starts the new process, so that the node still ends with the launcher. */
     @Command(
             name = "restart",
-            description = "Starts a node again; kills it first if it runs.",
+            description = "Restarts a node, killing it first if it is running.",
             mixinStandardHelpOptions = true)
     static final class Restart implements Callable<Integer> {
         @Spec
@@ -145,7 +142,7 @@ final class FaultCommands {
             }
             Fleet.requestStart(target.dir, target.node);
             await(deadline, () -> started(target.running().process(), before));
-            return done(spec, target.node + " was started again.");
+            return done(spec, target.node + " was restarted.");
         }
 
         private static boolean started(@Nullable ProcessRef now, @Nullable ProcessRef before) {
@@ -157,7 +154,7 @@ final class FaultCommands {
                 if (System.nanoTime() > deadline) {
                     throw new FleetException(target.node + " did not start within " + START_WITHIN.toSeconds() + " s.");
                 }
-                Thread.sleep(LOOK_EACH_MILLIS);
+                Thread.sleep(POLL_MILLIS);
             }
         }
     }

@@ -9,13 +9,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes a file of payments; without options, the one that is shipped. */
+/** Writes a file of payments. Without options, it reproduces the bundled file. */
 @Command(
         name = "generate",
-        description = "Writes a file of payments, always the same for one seed.",
+        description = "Writes a file of payments that is determined by the seed.",
         mixinStandardHelpOptions = true)
 final class GenerateCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "Where to write it.")
+    @Parameters(paramLabel = "FILE", description = "The output file.")
     private Path file = Path.of("payments.csv");
 
     @Option(names = "--seed", defaultValue = "" + Generator.SEED, description = "Default: ${DEFAULT-VALUE}.")

@@ -27,19 +27,19 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Carries out a file of payments, each of them once, also when it is broken off and started again within a day. */
+/** Executes each payment of a file once, even if the load is interrupted and resumed within a day. */
 @Command(
         name = "load",
         description = {
-            "Carries out a CSV file of payments. The header names the columns id, from, to and amount (in cents) in any"
-                    + " order; without a header they are in this order."
-                    + " A row without from is a deposit, one without to a withdrawal.",
-            "Broken off, it goes on where it was; no row is carried out twice, if it goes on within 24 hours"
+            "Executes a CSV file of payments. The header names the columns id, from, to and amount (in cents) in any"
+                    + " order; without a header they are in this order. A row without from is a deposit, one without"
+                    + " to a withdrawal.",
+            "Run it again to resume an interrupted load. No row is executed twice if the load resumes within 24 hours"
                     + " and 1,000,000 payments."
         },
         mixinStandardHelpOptions = true)
 final class LoadCommand implements Callable<Integer> {
-    private static final Duration TRY_AT_MOST = Duration.ofSeconds(2);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
     private static final int IN_FLIGHT_MAX = 1024;
 
     @Spec
@@ -55,14 +55,13 @@ final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--in-flight",
             defaultValue = "64",
-            description = "How many payments are under way at a time. Default: ${DEFAULT-VALUE}.")
+            description = "The number of concurrent payments. Default: ${DEFAULT-VALUE}.")
     private int inFlight = 64;
 
     @Option(
             names = "--outdated",
-            description =
-                    "Go on also if it began more than 24 hours ago: what was under way when it was broken off may be"
-                            + " carried out twice.")
+            description = "Resume a load that began more than 24 hours ago. Payments that were in flight when it was"
+                    + " interrupted may be executed twice.")
     private boolean outdated;
 
     @Override
@@ -76,17 +75,17 @@ final class LoadCommand implements Callable<Integer> {
         Console console = Console.of(spec.commandLine().getErr());
         PaymentFile payments = PaymentFile.scan(file);
         try (LoadProgress progress = LoadProgress.open(connection.dir(), payments, groupId());
-                BankClient client = new BankClient(connection.urls(), TRY_AT_MOST)) {
+                BankClient client = new BankClient(connection.urls(), ATTEMPT_TIMEOUT)) {
             if (progress.isOutdated() && !outdated) {
-                throw new FleetException("The load of " + file + " began more than 24 hours ago, and the bank may have"
-                        + " forgotten which payments were under way when it was broken off; --outdated goes on, and may"
-                        + " carry them out twice.");
+                throw new FleetException("The load of " + file + " began more than 24 hours ago, and the bank may"
+                        + " have forgotten the payments that were in flight when it was interrupted. Use --outdated"
+                        + " to resume anyway, which may execute them twice.");
             }
             if (progress.isOutdated()) {
                 progress.begin();
             }
             if (progress.decidedBefore() > 0) {
-                console.say("Going on: " + progress.decidedBefore() + " rows were decided before.");
+                console.say("Resuming: " + progress.decidedBefore() + " rows were already completed.");
             }
             Loader loader = new Loader(client, inFlight, connection.timeout());
             int notOpened = loader.open(payments.accounts());
@@ -98,8 +97,8 @@ final class LoadCommand implements Callable<Integer> {
             loader.load(payments, progress::isDecided, tally);
             console.endProgress();
             if (tally.count(Loader.Kind.UNKNOWN) > 0) {
-                console.say("Stopped, since nobody knows whether these payments were carried out. Run it again soon,"
-                        + " while the bank knows them by their ids.");
+                console.say("Stopped because the outcome of these payments is unknown. Run the load again soon, while"
+                        + " the bank still remembers their ids.");
             }
             return report(tally);
         }
@@ -117,7 +116,7 @@ final class LoadCommand implements Callable<Integer> {
             Thread.sleep(100);
         }
         throw new FleetException("No node of the bank could be reached within "
-                + connection.timeout().toSeconds() + " s; start it by \"bank up\", or name a node by --url.");
+                + connection.timeout().toSeconds() + " s; start the bank with \"bank up\", or give a node with --url.");
     }
 
     private int report(Tally tally) {
@@ -130,7 +129,7 @@ final class LoadCommand implements Callable<Integer> {
             out.println(json.put("unknown", tally.count(Loader.Kind.UNKNOWN)));
         } else {
             out.println("Accepted " + tally.count(Loader.Kind.ACCEPTED) + ", refused "
-                    + tally.count(Loader.Kind.REFUSED) + ", bad " + tally.bad + ", not carried out "
+                    + tally.count(Loader.Kind.REFUSED) + ", bad " + tally.bad + ", not applied "
                     + tally.count(Loader.Kind.NOT_APPLIED) + ", unknown " + tally.count(Loader.Kind.UNKNOWN) + ".");
         }
         if (tally.count(Loader.Kind.UNKNOWN) > 0) {
@@ -139,7 +138,7 @@ final class LoadCommand implements Callable<Integer> {
         return tally.bad > 0 || tally.count(Loader.Kind.NOT_APPLIED) > 0 ? Exit.REJECTED : Exit.DONE;
     }
 
-    /** Counts, reports and keeps what becomes of the rows. */
+    /** Counts, reports and records the outcomes of the rows. */
     private static final class Tally implements Loader.Listener {
         private static final int SHOWN_MAX = 20;
 
@@ -173,7 +172,7 @@ final class LoadCommand implements Callable<Integer> {
                 show("line " + outcome.row().line() + ": " + outcome.detail());
             }
             if (outcome.kind() == Loader.Kind.UNKNOWN) {
-                // The next run asks for it again, before further payments make the bank forget its id.
+                // Stop, so that the next run retries it before later payments make the bank forget its id.
                 loader.stop();
             }
             done++;

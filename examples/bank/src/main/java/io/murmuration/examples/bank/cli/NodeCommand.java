@@ -14,12 +14,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** One node, for a process manager. SIGTERM ends it in order. */
+/** Runs one node, for a process manager. SIGTERM shuts it down gracefully. */
 @Command(
         name = "node",
         description = {
             "Runs one node. Without --member, the bank has five: n1 to n5 on this machine, on the default ports.",
-            "SIGTERM ends it in order, within ten seconds."
+            "SIGTERM shuts it down gracefully within ten seconds."
         },
         mixinStandardHelpOptions = true)
 final class NodeCommand implements Callable<Integer> {
@@ -30,36 +30,36 @@ final class NodeCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "Its name, one of the members'.")
+    @Option(names = "--id", required = true, paramLabel = "ID", description = "The node's name; one of the members.")
     private String id = "";
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "bank-data",
-            description = "The state folder; the node's data is in DIR/ID. Default: ${DEFAULT-VALUE}.")
+            description = "The data directory; the node uses DIR/ID. Default: ${DEFAULT-VALUE}.")
     private Path dir = Path.of("bank-data");
 
     @Option(
             names = "--member",
             paramLabel = "ID=HOST:PORT",
-            description = "A founder of the bank and its remoting address, this node included;"
-                    + " repeatable, the same on all nodes.")
+            description = "An initial member and its remoting address. Repeat it for every member, including this"
+                    + " node, identically on all nodes.")
     private List<String> members = new ArrayList<>();
 
     @Option(
             names = "--host",
             defaultValue = "127.0.0.1",
-            description = "Where HTTP is bound. Default: ${DEFAULT-VALUE}.")
+            description = "The interface for HTTP. Default: ${DEFAULT-VALUE}.")
     private String host = "127.0.0.1";
 
     @Option(
             names = "--http-port",
             paramLabel = "PORT",
-            description = "Default: 8080 and the node's place among the members.")
+            description = "Default: 8080 plus the node's position among the members.")
     private int httpPort;
 
-    @Option(names = "--management-port", paramLabel = "PORT", description = "Default: 7625 and the node's place.")
+    @Option(names = "--management-port", paramLabel = "PORT", description = "Default: 7625 plus the node's position.")
     private int managementPort;
 
     @Option(names = "--until-stdin-ends", hidden = true)
@@ -77,7 +77,7 @@ final class NodeCommand implements Callable<Integer> {
                 "READY " + id + " " + self.url() + "/ management http://" + host + ":" + self.managementPort() + "/");
         out.flush();
         node.awaitEnd();
-        // SIGTERM and the launcher's end are exits already under way; here the system ended by itself.
+        // After SIGTERM or the launcher's end, the JVM is already exiting. Otherwise the node stopped by itself.
         return Exit.REJECTED;
     }
 
@@ -102,18 +102,18 @@ final class NodeCommand implements Callable<Integer> {
                         managementPort == 0 ? NodeSpec.MANAGEMENT_PORT + i : managementPort);
             }
         }
-        throw new ParameterException(spec.commandLine(), "--id " + id + " is none of the members " + members + ".");
+        throw new ParameterException(spec.commandLine(), "--id " + id + " is not one of the members " + members + ".");
     }
 
-    /** The launcher holds the other end of the standard input, and never writes to it. */
+    /** Exits when the launcher does. The launcher holds the other end of standard input, and never writes to it. */
     private static void endWithStdin() {
         daemon("bank-launcher-watch", () -> {
             try {
                 while (System.in.read() >= 0) {
-                    // Whatever is said there does not matter.
+                    // Discard any input.
                 }
             } catch (IOException gone) {
-                // The launcher is gone, too.
+                // Treat this as the end of the launcher.
             }
             daemon("bank-halt", () -> {
                 try {

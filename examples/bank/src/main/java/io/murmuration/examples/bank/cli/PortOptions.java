@@ -4,7 +4,7 @@ import io.murmuration.examples.bank.fleet.NodeSpec;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Where nodes listen: node i takes each first port and i - 1. */
+/** The nodes' ports: node i listens on each first port plus i - 1. */
 final class PortOptions {
     @Option(names = "--host", defaultValue = "127.0.0.1", description = "The interface. Default: ${DEFAULT-VALUE}.")
     private String host = "127.0.0.1";
@@ -13,21 +13,21 @@ final class PortOptions {
             names = "--http-port",
             paramLabel = "PORT",
             defaultValue = "" + NodeSpec.HTTP_PORT,
-            description = "The first port of HTTP. Default: ${DEFAULT-VALUE}.")
+            description = "The first HTTP port. Default: ${DEFAULT-VALUE}.")
     private int http = NodeSpec.HTTP_PORT;
 
     @Option(
             names = "--remoting-port",
             paramLabel = "PORT",
             defaultValue = "" + NodeSpec.REMOTING_PORT,
-            description = "The first port on which nodes talk to each other. Default: ${DEFAULT-VALUE}.")
+            description = "The first remoting port, for traffic between nodes. Default: ${DEFAULT-VALUE}.")
     private int remoting = NodeSpec.REMOTING_PORT;
 
     @Option(
             names = "--management-port",
             paramLabel = "PORT",
             defaultValue = "" + NodeSpec.MANAGEMENT_PORT,
-            description = "The first port of the nodes' health. Default: ${DEFAULT-VALUE}.")
+            description = "The first management port, for health checks. Default: ${DEFAULT-VALUE}.")
     private int management = NodeSpec.MANAGEMENT_PORT;
 
     List<NodeSpec> nodes(int count) {

@@ -18,10 +18,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A table: what each node sees of the group. Nodes may disagree. */
-@Command(name = "status", description = "What each node sees of the group.", mixinStandardHelpOptions = true)
+/** Prints a table of each node's view of the group. The views may differ. */
+@Command(name = "status", description = "Shows each node's view of the group.", mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
-    private static final Duration ANSWER_AT_MOST = Duration.ofSeconds(3);
+    private static final Duration RESPONSE_TIMEOUT_MAX = Duration.ofSeconds(3);
     private static final String ROW = "%-5s %-13s %5s %-7s %9s %9s %9s %6s %10s%n";
 
     @Spec
@@ -35,7 +35,7 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Line> lines = look();
+        List<Line> lines = fetch();
         PrintWriter out = spec.commandLine().getOut();
         if (connection.json()) {
             ArrayNode views = new ObjectMapper().createArrayNode();
@@ -47,8 +47,9 @@ final class StatusCommand implements Callable<Integer> {
         return lines.stream().anyMatch(line -> line.view().isPresent()) ? Exit.DONE : Exit.REJECTED;
     }
 
-    private List<Line> look() {
-        Duration limit = connection.timeout().compareTo(ANSWER_AT_MOST) < 0 ? connection.timeout() : ANSWER_AT_MOST;
+    private List<Line> fetch() {
+        Duration limit =
+                connection.timeout().compareTo(RESPONSE_TIMEOUT_MAX) < 0 ? connection.timeout() : RESPONSE_TIMEOUT_MAX;
         List<URI> urls = connection.urls();
         Optional<RunFile> runFile = RunFile.read(connection.dir());
         List<CompletableFuture<Line>> asked = new ArrayList<>();
@@ -64,7 +65,7 @@ final class StatusCommand implements Callable<Integer> {
                 .findFirst());
         String name = running.map(node -> node.spec().id()).orElse(url.getAuthority());
         Optional<NodeView> view = NodeView.of(url, limit);
-        String otherwise = running.map(node -> node.isAlive() ? "does not answer" : "does not run")
+        String otherwise = running.map(node -> node.isAlive() ? "does not respond" : "is not running")
                 .orElse("cannot be reached");
         return new Line(view.map(NodeView::node).orElse(name), view, otherwise);
     }
@@ -97,7 +98,7 @@ final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    /** What the table has no column for. */
+    /** Returns the details that have no column in the table. */
     private static List<String> notes(NodeView view) {
         List<String> notes = new ArrayList<>();
         List<String> learners = view.names("learners");
@@ -106,7 +107,8 @@ final class StatusCommand implements Callable<Integer> {
             notes.add("learners: " + String.join(", ", learners));
         }
         if (view.role().equals("leader") && !outgoing.isEmpty()) {
-            notes.add("until the members have changed, also a majority of: " + String.join(", ", outgoing));
+            notes.add("until the membership change completes, a quorum also needs a majority of: "
+                    + String.join(", ", outgoing));
         }
         if (!view.change().isEmpty()) {
             notes.add(view.change());

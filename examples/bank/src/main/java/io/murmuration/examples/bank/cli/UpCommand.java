@@ -14,17 +14,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Starts the nodes as processes and stays until it is told to stop. */
+/** Starts the nodes as child processes and runs until it is stopped. */
 @Command(
         name = "up",
-        description = "Starts the nodes and stays; Ctrl-C stops them in order."
-                + " Started again on the same folder, everything is there.",
+        description = "Runs the nodes in the foreground; Ctrl-C shuts them down gracefully. With the same directory,"
+                + " a restart recovers all data.",
         mixinStandardHelpOptions = true)
 final class UpCommand implements Callable<Integer> {
     static final Duration READY_WITHIN = Duration.ofSeconds(60);
     private static final Duration LEADER_WITHIN = Duration.ofSeconds(30);
     private static final int NODES_MAX = 9;
-    private static final long LOOK_EACH_MILLIS = 200;
+    private static final long POLL_MILLIS = 200;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -33,14 +33,14 @@ final class UpCommand implements Callable<Integer> {
     @Mixin
     private final PortOptions ports = new PortOptions();
 
-    @Option(names = "--nodes", defaultValue = "5", description = "How many nodes. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--nodes", defaultValue = "5", description = "The number of nodes. Default: ${DEFAULT-VALUE}.")
     private int nodes = 5;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "bank-data",
-            description = "The state folder. Default: ${DEFAULT-VALUE}.")
+            description = "The data directory. Default: ${DEFAULT-VALUE}.")
     private Path dir = Path.of("bank-data");
 
     @Override
@@ -61,15 +61,15 @@ final class UpCommand implements Callable<Integer> {
         fleet.startAll();
         for (NodeSpec node : fleet.nodes()) {
             fleet.awaitReady(node.id(), READY_WITHIN);
-            console.say(node.id() + " answers at " + node.url() + "/");
+            console.say(node.id() + " is listening at " + node.url() + "/");
         }
         String leader = Books.awaitLeader(fleet.urls(), LEADER_WITHIN)
-                .map(id -> id + " leads.")
-                .orElse("No node leads yet; see \"bank status\".");
-        console.say("All nodes run. " + leader + " Ctrl-C stops them.");
+                .map(id -> id + " is the leader.")
+                .orElse("There is no leader yet; see \"bank status\".");
+        console.say("All nodes are running. " + leader + " Ctrl-C stops them.");
         while (true) {
             fleet.serveRequests();
-            Thread.sleep(LOOK_EACH_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
     }
 

@@ -19,15 +19,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Asks whichever node answers, and asks again, with the same key, until there is an answer or the deadline has come.
- * Thread-safe; calls block.
+ * An HTTP client that retries each call across the nodes, with the same idempotency key, until it gets a definite
+ * response or times out. Thread-safe; calls block.
  */
 public final class BankClient implements AutoCloseable {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final Duration CONNECT_WITHIN = Duration.ofSeconds(1);
     private static final long BACK_OFF_MILLIS = 20;
 
-    /** A node answers a little after its own deadline; only one that hangs does not. */
+    /** Extra time for the response, which a healthy node sends shortly after its own deadline. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
     private final Targets targets;
@@ -36,10 +36,10 @@ public final class BankClient implements AutoCloseable {
     private final HttpClient http;
 
     /**
-     * A client.
+     * Creates a client.
      *
      * @param urls the nodes, for example {@code http://127.0.0.1:8081}
-     * @param tryTimeout how long to wait for one node before another is asked
+     * @param tryTimeout how long to wait for one node before trying another
      */
     public BankClient(List<URI> urls, Duration tryTimeout) {
         this.targets = new Targets(urls);
@@ -57,17 +57,17 @@ public final class BankClient implements AutoCloseable {
     }
 
     /**
-     * Sends a call until it is answered.
+     * Sends a call, and retries until it gets a definite response.
      *
-     * @param call what to ask
-     * @param timeout how long to try
-     * @return the answer; or what is known at the end
-     * @throws InterruptedException if the thread is interrupted, with the outcome unknown
+     * @param call the request
+     * @param timeout how long to retry
+     * @return the response, or what is known of the outcome at the timeout
+     * @throws InterruptedException if the thread is interrupted; the outcome is then unknown
      */
     public Reply send(Call call, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         boolean unknown = false;
-        String why = "no node was asked";
+        String why = "no node was contacted";
         int tries = 0;
         long remaining = timeout.toNanos();
         while (remaining > 0) {
@@ -98,11 +98,11 @@ public final class BankClient implements AutoCloseable {
     private Reply attempt(int target, Call call, Duration limit) throws InterruptedException {
         URI base = targets.url(target);
         try {
-            return judge(base, http.send(request(base, call, limit), BodyHandlers.ofString()));
+            return classify(base, http.send(request(base, call, limit), BodyHandlers.ofString()));
         } catch (ConnectException | HttpConnectTimeoutException e) {
             return new Reply.NotApplied(base + " cannot be reached");
         } catch (IOException e) {
-            return new Reply.Unknown(base + " did not answer (" + e + ")");
+            return new Reply.Unknown(base + " did not respond (" + e + ")");
         }
     }
 
@@ -124,17 +124,18 @@ public final class BankClient implements AutoCloseable {
                 .build();
     }
 
-    private static Reply judge(URI base, HttpResponse<String> response) {
+    private static Reply classify(URI base, HttpResponse<String> response) {
         int status = response.statusCode();
         JsonNode body = parse(response.body());
-        // A proxy in between may answer, too; it does not know what the bank has decided.
+        // The response may come from a proxy, which does not know the outcome.
         if (!body.isObject() || (status >= 300 && !body.path("code").isTextual())) {
-            return new Reply.Unknown(base + " said " + status + ", and not in the bank's words");
+            return new Reply.Unknown(base + " returned " + status + " with a body that is not a bank response");
         }
-        String said = base + " said " + status + ": " + body.path("detail").asText("");
+        String message =
+                base + " returned " + status + ": " + body.path("detail").asText("");
         return switch (status) {
-            case 408, 429, 503 -> new Reply.NotApplied(said);
-            case 500, 502, 504 -> new Reply.Unknown(said);
+            case 408, 429, 503 -> new Reply.NotApplied(message);
+            case 500, 502, 504 -> new Reply.Unknown(message);
             default -> new Reply.Answered(status, body);
         };
     }

@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Looks into what single nodes hold, each by itself. */
+/** Inspects the state of individual nodes. */
 public final class Books {
-    private static final Duration LOOK_EACH = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration VIEW_WITHIN = Duration.ofSeconds(2);
 
     private Books() {}
 
     /**
-     * Waits until one of the nodes leads.
+     * Waits until one of the nodes is the leader.
      *
      * @param urls the nodes
      * @param timeout how long to wait
-     * @return the leader's name, or empty if there was none in time
+     * @return the leader's name, or empty on timeout
      * @throws InterruptedException if the thread is interrupted
      */
     public static Optional<String> awaitLeader(List<URI> urls, Duration timeout) throws InterruptedException {
@@ -32,7 +32,7 @@ public final class Books {
                     return Optional.of(view.get().node());
                 }
             }
-            Thread.sleep(LOOK_EACH.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
         return Optional.empty();
     }
@@ -43,7 +43,7 @@ public final class Books {
      * @param url the node
      * @param index the index
      * @param timeout how long to wait
-     * @return false if it has not in time
+     * @return false on timeout
      * @throws InterruptedException if the thread is interrupted
      */
     public static boolean awaitApplied(URI url, long index, Duration timeout) throws InterruptedException {
@@ -53,18 +53,18 @@ public final class Books {
             if (view.isPresent() && view.get().number("applied") >= index) {
                 return true;
             }
-            Thread.sleep(LOOK_EACH.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
         return false;
     }
 
     /**
-     * All accounts of one node, as it has them, page by page.
+     * Reads all accounts from one node's local state, page by page.
      *
      * @param url the node
-     * @return each account and what is in it
+     * @return the balance of each account
      * @throws InterruptedException if the thread is interrupted
-     * @throws IllegalStateException if it does not answer
+     * @throws IllegalStateException if the node does not respond
      */
     public static Map<String, Long> of(URI url) throws InterruptedException {
         Map<String, Long> books = new HashMap<>();
@@ -74,7 +74,7 @@ public final class Books {
             while (more) {
                 Call page = Call.get("/accounts?consistency=local&limit=200&after=" + after);
                 if (!(client.send(page, Duration.ofSeconds(10)) instanceof Reply.Answered answered)) {
-                    throw new IllegalStateException(url + " does not show its accounts.");
+                    throw new IllegalStateException(url + " did not return its accounts.");
                 }
                 for (JsonNode account : answered.body().path("accounts")) {
                     books.put(

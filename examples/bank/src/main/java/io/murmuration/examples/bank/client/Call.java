@@ -5,12 +5,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to the bank, on no node in particular. It can be sent again: a payment carries its key.
+ * A request to the bank, for any node. It is safe to retry, because a payment carries its idempotency key.
  *
  * @param method GET, PUT or POST
  * @param path the path, with the query if there is one
  * @param body JSON, or null
- * @param key the {@code Idempotency-Key}, or null if it is no payment
+ * @param key the {@code Idempotency-Key}, or null if it is not a payment
  */
 public record Call(
         String method,
@@ -18,9 +18,9 @@ public record Call(
         @Nullable String body,
         @Nullable String key) {
     /**
-     * A read.
+     * Creates a read.
      *
-     * @param path what to read
+     * @param path the path to read
      * @return the call
      */
     public static Call get(String path) {
@@ -38,12 +38,12 @@ public record Call(
     }
 
     /**
-     * A payment of any kind.
+     * Creates a deposit, withdrawal or transfer.
      *
      * @param from the account that pays, or null for a deposit
      * @param to the account that is paid, or null for a withdrawal
      * @param amount in cents
-     * @param key what it is known by, or null to make one up
+     * @param key the idempotency key, or null to generate one
      * @return the call
      */
     public static Call payment(@Nullable String from, @Nullable String to, long amount, @Nullable String key) {
@@ -60,9 +60,9 @@ public record Call(
     }
 
     /**
-     * The payment of a row.
+     * Creates the payment of a row.
      *
-     * @param row the row, whose id is the key
+     * @param row the row, whose id is the idempotency key
      * @return the call
      */
     public static Call payment(Row row) {

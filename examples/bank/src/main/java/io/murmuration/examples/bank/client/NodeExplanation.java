@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one node says is wrong with the group: its {@code /explain}.
+ * One node's diagnosis of the group, from its {@code /explain}.
  *
- * @param json as it was sent
+ * @param json the response body
  */
 public record NodeExplanation(JsonNode json) {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     /**
-     * Asks one node.
+     * Fetches one node's diagnosis.
      *
      * @param base its URL
      * @param timeout how long to wait
-     * @return what it says, or empty if it does not answer
+     * @return the diagnosis, or empty if the node does not respond
      */
     public static Optional<NodeExplanation> of(URI base, Duration timeout) {
         HttpURLConnection connection = null;
@@ -45,7 +45,7 @@ public record NodeExplanation(JsonNode json) {
     }
 
     /**
-     * The node's name.
+     * Returns the node's name.
      *
      * @return as in {@code Explanation}
      */
@@ -54,13 +54,13 @@ public record NodeExplanation(JsonNode json) {
     }
 
     /**
-     * All of it for an operator.
+     * Returns the diagnosis as text for an operator.
      *
-     * @return a sentence for each finding; one that says so if all is well
+     * @return a sentence for each finding, or the summary if there are none
      */
     public List<String> sentences() {
         if (json.path("well").asBoolean(false)) {
-            return List.of("All that " + node() + " knows of is well: "
+            return List.of("Node " + node() + " found no problems: "
                     + json.path("summary").asText());
         }
         List<String> sentences = new ArrayList<>();

@@ -15,20 +15,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one node sees of the group: the first event of its {@code /events}.
+ * One node's view of the group: the first event of its {@code /events}.
  *
- * @param json as it was sent
+ * @param json the event's data
  */
 public record NodeView(JsonNode json) {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String DATA = "data: ";
 
     /**
-     * Asks one node.
+     * Fetches one node's view.
      *
      * @param base its URL
      * @param timeout how long to wait
-     * @return its view, or empty if it does not answer
+     * @return its view, or empty if the node does not respond
      */
     public static Optional<NodeView> of(URI base, Duration timeout) {
         HttpURLConnection connection = null;
@@ -83,7 +83,7 @@ public record NodeView(JsonNode json) {
     }
 
     /**
-     * Who leads, as far as the node knows.
+     * The leader, as far as the node knows.
      *
      * @return the leader's name, or empty
      */
@@ -92,7 +92,7 @@ public record NodeView(JsonNode json) {
     }
 
     /**
-     * A number of the view.
+     * Returns a numeric field.
      *
      * @param name term, last, durable, commit, applied, logBytes or diskBytes
      * @return its value, or 0
@@ -102,10 +102,10 @@ public record NodeView(JsonNode json) {
     }
 
     /**
-     * Names of nodes of the view.
+     * Returns a list of node names.
      *
      * @param name members, outgoing or learners
-     * @return them, or nothing
+     * @return the names, possibly none
      */
     public List<String> names(String name) {
         List<String> names = new ArrayList<>();
@@ -114,18 +114,18 @@ public record NodeView(JsonNode json) {
     }
 
     /**
-     * What is being changed about the members.
+     * The membership change in progress.
      *
-     * @return a sentence, or empty if nothing is, or the node does not lead
+     * @return a sentence, or empty if there is none or the node is not the leader
      */
     public String change() {
         return json.path("change").isTextual() ? json.path("change").asText() : "";
     }
 
     /**
-     * Why there is no leader, or why the replica does not take part.
+     * Why there is no leader, or why the replica does not participate.
      *
-     * @return a sentence, or empty when all is well
+     * @return a sentence, or empty if the replica is healthy
      */
     public String why() {
         return json.path("why").isTextual() ? json.path("why").asText() : "";

@@ -2,17 +2,17 @@ package io.murmuration.examples.bank.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** What became of a call. */
+/** The outcome of a call. */
 public sealed interface Reply {
     /**
-     * The bank answered, and would answer the same again.
+     * A definite response, which a retry would not change.
      *
      * @param status the HTTP status
      * @param body the JSON
      */
     record Answered(int status, JsonNode body) implements Reply {
         /**
-         * Whether it was carried out.
+         * Whether the request succeeded.
          *
          * @return true for 200 and 201
          */
@@ -21,7 +21,7 @@ public sealed interface Reply {
         }
 
         /**
-         * What kind of problem it was.
+         * The problem's code.
          *
          * @return the code, or the status if there is none
          */
@@ -30,7 +30,7 @@ public sealed interface Reply {
         }
 
         /**
-         * Where in the log it was decided.
+         * The log index at which the request was decided.
          *
          * @return the index, or 0 if there is none
          */
@@ -40,16 +40,16 @@ public sealed interface Reply {
     }
 
     /**
-     * Surely without effect, on each try.
+     * No attempt had any effect.
      *
-     * @param why what was said last
+     * @param why the last error
      */
     record NotApplied(String why) implements Reply {}
 
     /**
-     * It may have taken effect.
+     * The request may have taken effect.
      *
-     * @param why what was said last
+     * @param why the last error
      */
     record Unknown(String why) implements Reply {}
 }

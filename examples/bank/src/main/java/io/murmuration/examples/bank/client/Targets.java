@@ -4,24 +4,24 @@ import java.net.URI;
 import java.util.List;
 
 /**
- * The nodes that can be asked, and which of them to ask next: the one with the fewest calls under way, so that a node
- * that hangs gathers its share of calls and no more; one that failed is left alone for a while. Thread-safe.
+ * Chooses the node for the next call: the one with the fewest calls in flight, so that a hanging node gets no more than
+ * its share. A node that failed is avoided for a while. Thread-safe.
  */
 final class Targets {
     private static final long COOL_DOWN_NANOS = 500_000_000L;
 
     private final List<URI> urls;
-    private final int[] underWay;
+    private final int[] inFlight;
     private final long[] failedAt;
     private final boolean[] failed;
     private int turn;
 
     Targets(List<URI> urls) {
         if (urls.isEmpty()) {
-            throw new IllegalArgumentException("No node to ask; name one by --url.");
+            throw new IllegalArgumentException("No node to contact; give one with --url.");
         }
         this.urls = List.copyOf(urls);
-        underWay = new int[urls.size()];
+        inFlight = new int[urls.size()];
         failedAt = new long[urls.size()];
         failed = new boolean[urls.size()];
     }
@@ -40,17 +40,17 @@ final class Targets {
                 best = candidate;
             }
         }
-        underWay[best]++;
+        inFlight[best]++;
         return best;
     }
 
     private long rank(int target, long now) {
         boolean cooling = failed[target] && now - failedAt[target] < COOL_DOWN_NANOS;
-        return underWay[target] + (cooling ? 1_000_000L : 0);
+        return inFlight[target] + (cooling ? 1_000_000L : 0);
     }
 
     synchronized void gave(int target, boolean answer) {
-        underWay[target]--;
+        inFlight[target]--;
         failed[target] = !answer;
         failedAt[target] = System.nanoTime();
     }

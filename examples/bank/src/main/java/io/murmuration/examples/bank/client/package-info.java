@@ -1,4 +1,4 @@
-/** Asks the bank over HTTP from outside, on whichever node answers, without ever carrying out a payment twice. */
+/** An HTTP client of the bank that fails over between nodes and never executes a payment twice. */
 @NullMarked
 package io.murmuration.examples.bank.client;
 

@@ -19,12 +19,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Carries out a file of payments while the leader is killed and another node is paused, and checks afterwards that
- * every answer was right and that nothing was lost or done twice. Then a node loses its disk.
+ * Executes a file of payments while the leader is killed and another node is paused. It then checks that every reply
+ * was correct and that no payment was lost or executed twice. Finally it wipes one node's disk.
  */
 public final class Demo implements LostDisk.Listener {
     private static final int IN_FLIGHT = 64;
-    private static final Duration TRY_AT_MOST = Duration.ofSeconds(2);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration ROW_WITHIN = Duration.ofSeconds(60);
     private static final Duration LEADER_WITHIN = Duration.ofSeconds(30);
     private static final Duration CATCH_UP_WITHIN = Duration.ofSeconds(30);
@@ -37,11 +37,11 @@ public final class Demo implements LostDisk.Listener {
     private final long startedAt = System.nanoTime();
 
     /**
-     * A demonstration.
+     * Creates the demo.
      *
-     * @param fleet nodes that were not started yet
+     * @param fleet the nodes, not started yet
      * @param file the payments
-     * @param console is told what happens
+     * @param console receives progress messages
      */
     public Demo(Fleet fleet, PaymentFile file, Console console) {
         this.fleet = fleet;
@@ -50,15 +50,15 @@ public final class Demo implements LostDisk.Listener {
     }
 
     /**
-     * Runs it.
+     * Runs the demo.
      *
-     * @return what failed, in sentences; empty if everything holds
+     * @return the failures, as sentences; empty if all checks passed
      * @throws IOException if the file cannot be read
      * @throws InterruptedException if the thread is interrupted
      */
     public List<String> run() throws IOException, InterruptedException {
         start();
-        try (BankClient client = new BankClient(fleet.urls(), TRY_AT_MOST)) {
+        try (BankClient client = new BankClient(fleet.urls(), ATTEMPT_TIMEOUT)) {
             Loader loader = new Loader(client, IN_FLIGHT, ROW_WITHIN);
             say("Opening " + file.accounts().size() + " accounts.");
             int notOpened = loader.open(file.accounts());
@@ -66,7 +66,7 @@ public final class Demo implements LostDisk.Listener {
                 failures.add(notOpened + " accounts could not be opened.");
                 return failures;
             }
-            say("Carrying out " + file.rows() + " payments, " + IN_FLIGHT + " at a time, on all nodes.");
+            say("Executing " + file.rows() + " payments, " + IN_FLIGHT + " at a time, on all nodes.");
             Recorder recorder = load(loader);
             Replay replay = check(client, recorder);
             if (failures.isEmpty()) {
@@ -78,7 +78,7 @@ public final class Demo implements LostDisk.Listener {
     }
 
     private void start() throws InterruptedException {
-        say("Starting " + fleet.nodes().size() + " nodes, each a process of its own.");
+        say("Starting " + fleet.nodes().size() + " nodes, each in its own process.");
         fleet.startAll();
         for (NodeSpec node : fleet.nodes()) {
             fleet.awaitReady(node.id(), Duration.ofSeconds(60));
@@ -117,15 +117,15 @@ public final class Demo implements LostDisk.Listener {
         faults.join(LOAD_WITHIN.toMillis());
         console.endProgress();
         if (faults.isAlive()) {
-            failures.add("The faults were not carried out to their end.");
+            failures.add("Fault injection did not finish.");
         }
         synchronized (broken) {
-            broken.forEach(failure -> failures.add("The faults could not be carried out: " + failure));
+            broken.forEach(failure -> failures.add("Fault injection failed: " + failure));
         }
         return recorder;
     }
 
-    /** How far the load is, for those who wait for a part of it. */
+    /** Tracks the load's progress, so that each fault can wait for its point in the load. */
     private static final class Milestones {
         private final long rows;
         private final CountDownLatch kill;
@@ -164,7 +164,7 @@ public final class Demo implements LostDisk.Listener {
 
         private static void await(CountDownLatch latch) throws InterruptedException {
             if (!latch.await(LOAD_WITHIN.toSeconds(), TimeUnit.SECONDS)) {
-                throw new FleetException("The load does not go on.");
+                throw new FleetException("The load is making no progress.");
             }
         }
     }
@@ -181,9 +181,9 @@ public final class Demo implements LostDisk.Listener {
         say(next + " is the new leader.");
         Milestones.await(milestones.restart);
         Duration gap = recorder.longestGap();
-        say("The longest time without a decision was " + seconds(gap) + ".");
+        say("The longest time without a completed payment was " + seconds(gap) + ".");
         fleet.start(lost);
-        say("Started " + lost + " again; it learns what it missed.");
+        say("Restarted " + lost + "; it catches up on what it missed.");
         Milestones.await(milestones.pause);
         String paused = fleet.nodes().stream()
                 .map(NodeSpec::id)
@@ -195,13 +195,13 @@ public final class Demo implements LostDisk.Listener {
         say("Paused " + paused + " (SIGSTOP).");
         Milestones.await(milestones.resume);
         requireReached(fleet.reference(paused).resume(), "SIGCONT", paused);
-        say(paused + " goes on (SIGCONT).");
+        say(paused + " was resumed (SIGCONT).");
     }
 
-    /** A fault behind the last payment would show nothing. */
+    /** A fault after the last payment would prove nothing. */
     static void requireUnderWay(long done, long rows) {
         if (done >= rows) {
-            throw new FleetException("The load was over before the fault; take a file of more payments.");
+            throw new FleetException("The load finished before the fault; use a file with more payments.");
         }
     }
 
@@ -214,15 +214,15 @@ public final class Demo implements LostDisk.Listener {
     private Replay check(BankClient client, Recorder recorder) throws InterruptedException {
         List<Loader.Outcome> outcomes = recorder.outcomes();
         long unknown = outcomes.stream().filter(outcome -> outcome.index() == 0).count();
-        say("All payments were asked for; " + unknown + " without an answer.");
+        say("All payments were sent; " + unknown + " got no reply.");
         Replay replay = Replay.of(file.accounts(), outcomes);
         holds(
-                "each of the " + file.rows() + " payments was answered, once",
+                "each of the " + file.rows() + " payments got exactly one reply",
                 outcomes.size() == file.rows() && unknown == 0
                         ? List.of()
-                        : List.of(outcomes.size() + " of " + file.rows() + " were answered, " + unknown + " unknown."));
+                        : List.of(outcomes.size() + " of " + file.rows() + " got a reply, " + unknown + " unknown."));
         holds(
-                "every answer is what an independent replay by index gives (" + replay.accepted() + " carried out, "
+                "every reply matches an independent replay in log order (" + replay.accepted() + " executed, "
                         + replay.refused() + " refused)",
                 replay.problems());
         for (NodeSpec node : fleet.nodes()) {
@@ -243,14 +243,16 @@ public final class Demo implements LostDisk.Listener {
         boolean same = total instanceof Reply.Answered answered
                 && answered.body().path("total").asLong(-1) == replay.total();
         holds(
-                "no money came or went: " + replay.total() + " cents in "
+                "the total balance is correct: " + replay.total() + " cents in "
                         + file.accounts().size() + " accounts",
-                same ? List.of() : List.of("The bank says " + total + ", the replay " + replay.total() + "."));
+                same
+                        ? List.of()
+                        : List.of("The bank returned " + total + ", but the replay has " + replay.total() + "."));
     }
 
     @Override
     public void holds(String what, List<String> problems) {
-        say((problems.isEmpty() ? "  holds: " : "  FAILED: ") + what);
+        say((problems.isEmpty() ? "  passed: " : "  FAILED: ") + what);
         problems.forEach(problem -> say("    " + problem));
         failures.addAll(problems);
     }

@@ -13,31 +13,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node loses its disk: it says so and votes nowhere, not even where its vote would make a majority. A wiped node
- * that voted again could elect a leader that lacks what it had acknowledged before.
+ * Checks that a node that lost its disk reports this and does not vote, even when its vote would complete a quorum. A
+ * wiped node that voted again could elect a leader that lacks entries that the node had acknowledged.
  */
 final class LostDisk {
-    private static final Duration SAID_WITHIN = Duration.ofSeconds(30);
+    private static final Duration REPORT_WITHIN = Duration.ofSeconds(30);
     private static final Duration LEADER_WITHIN = Duration.ofSeconds(30);
     private static final Duration VIEW_WITHIN = Duration.ofSeconds(2);
-    private static final Duration LOOK_EACH = Duration.ofMillis(100);
-    /** At least three rounds of elections at the default time-out of 500 ms. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    /** At least three election rounds at the default timeout of 500 ms. */
     private static final Duration ROUNDS = Duration.ofSeconds(3);
 
-    /** Is told what happens. */
+    /** Receives the steps and the results of the checks. */
     interface Listener {
         /**
-         * Something was done.
+         * Reports a step.
          *
          * @param what a sentence
          */
         void say(String what);
 
         /**
-         * Something was checked.
+         * Reports a check.
          *
-         * @param what what should hold
-         * @param problems what does not, in sentences
+         * @param what the expected condition
+         * @param problems the violations, as sentences
          */
         void holds(String what, List<String> problems);
     }
@@ -51,8 +51,8 @@ final class LostDisk {
     }
 
     /**
-     * Wipes a follower, then stops so many others, the leader among them, that only the wiped one's vote would make a
-     * majority, and starts these again.
+     * Wipes a follower. Then kills the leader and enough other nodes that a quorum would need the wiped node's vote,
+     * and restarts them.
      *
      * @throws InterruptedException if the thread is interrupted
      */
@@ -68,10 +68,10 @@ final class LostDisk {
         fleet.wipe(lost);
         fleet.start(lost);
         fleet.awaitReady(lost, Duration.ofSeconds(60));
-        listener.say("Wiped the disk of " + lost + " and started it again.");
+        listener.say("Wiped the disk of " + lost + " and restarted it.");
         NodeView view = awaitWaiting(lost);
         listener.say("  " + lost + " says: " + (view == null ? "nothing" : view.why()));
-        listener.holds(lost + " lost its disk, says so, and votes nowhere", refusal(lost, view));
+        listener.holds(lost + " reports its lost disk and does not vote", refusal(lost, view));
 
         int minority = fleet.nodes().size() / 2;
         List<String> stopped = Stream.concat(Stream.of(leader), followers.stream())
@@ -82,39 +82,39 @@ final class LostDisk {
                 .toList();
         stopped.forEach(fleet::kill);
         listener.say("Killed " + String.join(" and ", stopped) + ": a leader needs " + (minority + 1) + " votes of "
-                + fleet.nodes().size() + ", and only " + String.join(" and ", left) + " can give theirs.");
-        listener.holds(lost + " gives no vote where one is missing: nobody leads", led(left, lost));
+                + fleet.nodes().size() + ", and only " + String.join(" and ", left) + " can vote.");
+        listener.holds(lost + " withholds the deciding vote: no leader is elected", led(left, lost));
         stopped.forEach(fleet::start);
         Optional<String> next = Books.awaitLeader(fleet.urls(), LEADER_WITHIN);
         listener.holds(
-                "with " + String.join(" and ", stopped) + " back, " + next.orElse("nobody") + " leads",
+                "with " + String.join(" and ", stopped) + " back, " + next.orElse("nobody") + " is the leader",
                 next.isPresent() ? List.of() : List.of("No leader within " + LEADER_WITHIN.toSeconds() + " s."));
     }
 
     private @Nullable NodeView awaitWaiting(String lost) throws InterruptedException {
-        long deadline = System.nanoTime() + SAID_WITHIN.toNanos();
+        long deadline = System.nanoTime() + REPORT_WITHIN.toNanos();
         @Nullable NodeView last = null;
         while (System.nanoTime() < deadline && (last == null || !last.role().equals("waiting"))) {
             last = NodeView.of(fleet.node(lost).url(), VIEW_WITHIN).orElse(last);
-            Thread.sleep(LOOK_EACH.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
         return last;
     }
 
-    /** What is missing of a refusal. */
+    /** Returns the ways in which the wiped node fails to refuse participation. */
     static List<String> refusal(String lost, @Nullable NodeView view) {
         if (view == null) {
-            return List.of(lost + " does not answer.");
+            return List.of(lost + " does not respond.");
         }
         List<String> problems = new ArrayList<>();
         if (!view.role().equals("waiting")) {
-            problems.add(lost + " takes part as " + view.role() + ", although it lost its disk.");
+            problems.add(lost + " participates as " + view.role() + ", although it lost its disk.");
         }
         if (view.number("term") != 0) {
-            problems.add(lost + " takes part in term " + view.number("term") + ", although it lost its disk.");
+            problems.add(lost + " participates in term " + view.number("term") + ", although it lost its disk.");
         }
         if (!view.why().contains("It never votes under its old identity")) {
-            problems.add(lost + " does not say that it never votes under its old identity.");
+            problems.add(lost + " does not report that it never votes under its old identity.");
         }
         return problems;
     }
@@ -125,7 +125,7 @@ final class LostDisk {
                 .toList();
         Optional<String> leader = Books.awaitLeader(asked, ROUNDS);
         List<String> problems = new ArrayList<>();
-        leader.ifPresent(id -> problems.add(id + " leads without a majority."));
+        leader.ifPresent(id -> problems.add(id + " became leader without a majority."));
         problems.addAll(
                 refusal(lost, NodeView.of(fleet.node(lost).url(), VIEW_WITHIN).orElse(null)));
         return problems;

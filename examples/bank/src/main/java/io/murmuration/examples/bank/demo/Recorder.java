@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps each outcome of a load, and the longest time in which nothing was decided. Thread-safe. */
+/** Records each outcome of a load, and the longest time without a decided payment. Thread-safe. */
 public final class Recorder implements Loader.Listener {
     private final Runnable afterEach;
     private final List<Loader.Outcome> outcomes = new ArrayList<>();
@@ -15,9 +15,9 @@ public final class Recorder implements Loader.Listener {
     private long longestGap;
 
     /**
-     * A recorder.
+     * Creates a recorder.
      *
-     * @param afterEach runs behind each outcome; must be quick
+     * @param afterEach runs after each outcome; must be quick
      */
     public Recorder(Runnable afterEach) {
         this.afterEach = afterEach;
@@ -45,7 +45,7 @@ public final class Recorder implements Loader.Listener {
         lastDecision = now;
     }
 
-    /** Begins to measure anew: right before a fault. */
+    /** Resets the longest gap; call it right before a fault. */
     public synchronized void resetGap() {
         longestGap = 0;
         lastDecision = System.nanoTime();
@@ -61,7 +61,7 @@ public final class Recorder implements Loader.Listener {
     }
 
     /**
-     * How many rows were decided or given up.
+     * Counts the rows that were decided or timed out.
      *
      * @return their number
      */
@@ -70,16 +70,16 @@ public final class Recorder implements Loader.Listener {
     }
 
     /**
-     * What became of the rows.
+     * Returns the outcomes of the rows.
      *
-     * @return a copy, in the order in which it was heard of
+     * @return a copy, in the order of arrival
      */
     public synchronized List<Loader.Outcome> outcomes() {
         return List.copyOf(outcomes);
     }
 
     /**
-     * The lines that are no payments.
+     * Returns the lines that are not valid payments.
      *
      * @return a copy
      */

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A bank of its own, as plain as can be, which shares no code with the ledger: the answers are sorted by the index at
- * which they took effect and carried out one by one, and each answer must be what this bank would have answered.
+ * A simple reference model of the bank that shares no code with the ledger. It executes the payments in the order of
+ * their log indices, and checks that each reply equals the model's.
  */
 public final class Replay {
     private static final int PROBLEMS_MAX = 20;
@@ -27,11 +27,11 @@ public final class Replay {
     private Replay() {}
 
     /**
-     * Replays answers.
+     * Replays the outcomes of a load.
      *
      * @param accounts the accounts that were open, and empty, before the first payment
-     * @param outcomes one outcome for each payment that was asked for
-     * @return the bank as it must be now, with whatever did not fit
+     * @param outcomes one outcome for each payment that was sent
+     * @return the model's final state, with any mismatches
      */
     public static Replay of(Collection<String> accounts, Collection<Outcome> outcomes) {
         Replay replay = new Replay();
@@ -62,13 +62,13 @@ public final class Replay {
         if (outcome.kind() == Kind.REFUSED) {
             refused++;
             if (enough || !outcome.detail().equals("insufficient-funds")) {
-                problem(outcome, "it was refused (" + outcome.detail() + ") and should have been carried out");
+                problem(outcome, "it was refused (" + outcome.detail() + ") and should have been executed");
             }
             return;
         }
         accepted++;
         if (!enough) {
-            problem(outcome, "it was carried out and should have been refused");
+            problem(outcome, "it was executed and should have been refused");
         }
         carryOut(outcome, row);
     }
@@ -91,7 +91,7 @@ public final class Replay {
                 && answer.path("balance").isIntegralNumber()
                 && answer.path("balance").asLong() == balance;
         if (!same) {
-            problem(outcome, "the answer says " + answer + " and the replay has " + balance + " in " + account);
+            problem(outcome, "the reply is " + answer + " and the replay has " + balance + " in " + account);
         }
     }
 
@@ -102,26 +102,26 @@ public final class Replay {
     }
 
     /**
-     * What did not fit.
+     * Returns the mismatches.
      *
-     * @return sentences; empty if every answer is as it must be
+     * @return sentences; empty if every reply is correct
      */
     public List<String> problems() {
         return List.copyOf(problems);
     }
 
     /**
-     * Compares a node's ledger with this bank.
+     * Compares a node's ledger with the model.
      *
-     * @param node the node, for the words
-     * @param ledger each account of the node and what is in it
+     * @param node the node's name, for messages
+     * @param ledger the balance of each account on the node
      * @return sentences; empty if they are equal
      */
     public List<String> differences(String node, Map<String, Long> ledger) {
         List<String> found = new ArrayList<>();
         if (!ledger.keySet().equals(balances.keySet())) {
             found.add(node + " has " + ledger.size() + " accounts, the replay " + balances.size()
-                    + ", or they are others.");
+                    + ", and the sets of account ids differ.");
         }
         balances.forEach((account, balance) -> {
             Long other = ledger.get(account);
@@ -133,7 +133,7 @@ public final class Replay {
     }
 
     /**
-     * What all accounts hold together.
+     * Returns the sum of all balances.
      *
      * @return in cents
      */
@@ -142,7 +142,7 @@ public final class Replay {
     }
 
     /**
-     * How many payments were carried out.
+     * Counts the executed payments.
      *
      * @return their number
      */

@@ -1,4 +1,4 @@
-/** Runs the bank through faults and checks each of its answers against a model of its own. */
+/** Runs the bank under faults and checks each reply against an independent model. */
 @NullMarked
 package io.murmuration.examples.bank.demo;
 

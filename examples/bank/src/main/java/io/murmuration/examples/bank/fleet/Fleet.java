@@ -23,19 +23,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some nodes of the bank, each a process on this machine, in one state folder. They end when this process does, in
- * order if it can still see to that. Thread-safe.
+ * Runs bank nodes as processes on this machine, in one data directory. They end when this process does, gracefully if
+ * possible. Thread-safe.
  */
 public final class Fleet implements AutoCloseable {
     private static final Duration END_WITHIN = Duration.ofSeconds(10);
-    private static final Duration LOOK_EACH = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final int SHOWN_LINES = 15;
     private static final String REQUEST = ".start";
 
     private final Path dir;
     private final List<NodeSpec> specs;
     private final JavaCommand java;
-    private final Consumer<String> says;
+    private final Consumer<String> onExit;
     private final FileChannel lockFile;
     private final Watchdog watchdog;
     private final Map<String, Process> processes = new LinkedHashMap<>();
@@ -45,32 +45,32 @@ public final class Fleet implements AutoCloseable {
             Path dir,
             List<NodeSpec> specs,
             JavaCommand java,
-            Consumer<String> says,
+            Consumer<String> onExit,
             FileChannel lockFile,
             Watchdog watchdog) {
         this.dir = dir;
         this.specs = List.copyOf(specs);
         this.java = java;
-        this.says = says;
+        this.onExit = onExit;
         this.lockFile = lockFile;
         this.watchdog = watchdog;
     }
 
     /**
-     * Takes a state folder and checks the ports; starts no node yet.
+     * Locks a data directory and checks the ports, without starting any node.
      *
-     * @param dir the state folder; made if it is not there
+     * @param dir the data directory; created if it does not exist
      * @param specs the nodes
      * @param java how a node's JVM is started
-     * @param says is told, in words for a person, when a node ends by itself
-     * @return the fleet, to be closed
-     * @throws FleetException if a port is taken, or the folder cannot be used or is in use
+     * @param onExit receives a message when a node exits before the fleet is closed
+     * @return the fleet, which must be closed
+     * @throws FleetException if a port is taken, or the directory cannot be used or is in use
      */
-    public static Fleet open(Path dir, List<NodeSpec> specs, JavaCommand java, Consumer<String> says) {
+    public static Fleet open(Path dir, List<NodeSpec> specs, JavaCommand java, Consumer<String> onExit) {
         FileChannel lockFile = lock(dir);
         try {
             Ports.requireFree(specs);
-            return new Fleet(dir, specs, java, says, lockFile, Watchdog.start());
+            return new Fleet(dir, specs, java, onExit, lockFile, Watchdog.start());
         } catch (RuntimeException e) {
             release(lockFile);
             throw e;
@@ -83,7 +83,8 @@ public final class Fleet implements AutoCloseable {
             Files.createDirectories(dir);
             channel = FileChannel.open(dir.resolve("bank.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
-            throw new FleetException("The folder " + dir + " cannot be used (" + e + "); name another by --dir.");
+            throw new FleetException(
+                    "The directory " + dir + " cannot be used (" + e + "); choose another with" + " --dir.");
         }
         try {
             FileLock lock = channel.tryLock();
@@ -91,10 +92,11 @@ public final class Fleet implements AutoCloseable {
                 return channel;
             }
         } catch (IOException | OverlappingFileLockException e) {
-            // Taken, in one way or another.
+            // Treated as locked by another bank.
         }
         release(channel);
-        throw new FleetException("A bank runs in " + dir + " already; stop it, or name another folder by --dir.");
+        throw new FleetException(
+                "A bank is already running in " + dir + "; stop it, or choose another directory with" + " --dir.");
     }
 
     private static void release(FileChannel lockFile) {
@@ -115,10 +117,10 @@ public final class Fleet implements AutoCloseable {
     }
 
     /**
-     * A node by its name.
+     * Finds a node by its name.
      *
      * @param id the name
-     * @return where it listens
+     * @return the node's ports
      */
     public NodeSpec node(String id) {
         return specs.stream()
@@ -142,7 +144,7 @@ public final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Starts a node, unless it runs.
+     * Starts a node, unless it is running.
      *
      * @param id its name
      */
@@ -155,7 +157,7 @@ public final class Fleet implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "bank-node"));
         command.addAll(java.with(arguments(spec)));
         try {
-            // Ctrl-C reaches each process of a terminal; only the launcher heeds it, and stops the nodes in order.
+            // Ctrl-C reaches every process of a terminal. The nodes ignore it, and the launcher stops them gracefully.
             Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()))
@@ -183,7 +185,7 @@ public final class Fleet implements AutoCloseable {
     private void ended(String id, Process process) {
         watchdog.forget(process.pid());
         if (!isClosed()) {
-            says.accept(id + " ended (exit code " + process.exitValue() + "); its log is " + log(id) + ".");
+            onExit.accept(id + " exited (exit code " + process.exitValue() + "); its log is " + log(id) + ".");
         }
     }
 
@@ -201,21 +203,21 @@ public final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Where a node's output goes.
+     * Returns the file that receives a node's output.
      *
      * @param id its name
-     * @return a file in the state folder
+     * @return a file in the data directory
      */
     public Path log(String id) {
         return dir.resolve(id + ".log");
     }
 
     /**
-     * Waits until a node answers HTTP.
+     * Waits until a node responds to HTTP.
      *
      * @param id its name
      * @param timeout how long to wait
-     * @throws FleetException if it ends, or does not answer in time, with the end of its log
+     * @throws FleetException with the end of its log, if it exits or does not respond in time
      */
     public void awaitReady(String id, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -224,13 +226,13 @@ public final class Fleet implements AutoCloseable {
             Process process = process(id);
             if (process == null || !process.isAlive()) {
                 throw new FleetException(
-                        "The node " + id + " ended while it started. The end of " + log(id) + ":\n" + endOfLog(id));
+                        "The node " + id + " exited during startup. The end of " + log(id) + ":\n" + endOfLog(id));
             }
             if (System.nanoTime() > deadline) {
                 throw new FleetException("The node " + id + " is not ready after " + timeout.toSeconds()
                         + " s. The end of " + log(id) + ":\n" + endOfLog(id));
             }
-            sleep(LOOK_EACH);
+            sleep(POLL_INTERVAL);
         }
     }
 
@@ -300,15 +302,15 @@ public final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Deletes the data of a node that does not run, as a lost disk would.
+     * Deletes the data of a stopped node, to simulate a lost disk.
      *
      * @param id its name
-     * @throws FleetException if it runs, or its data cannot be deleted
+     * @throws FleetException if it is running, or its data cannot be deleted
      */
     public void wipe(String id) {
         Process process = process(id);
         if (process != null && process.isAlive()) {
-            throw new FleetException("The node " + id + " runs; kill it before its data is deleted.");
+            throw new FleetException("The node " + id + " is running; kill it before deleting its data.");
         }
         try (Stream<Path> files = Files.walk(dir.resolve(node(id).id()))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -319,7 +321,7 @@ public final class Fleet implements AutoCloseable {
         }
     }
 
-    /** Stops all nodes in order, those too that are paused, and kills what has not ended within ten seconds. */
+    /** Shuts all nodes down gracefully, including paused ones, and kills any that are left after ten seconds. */
     @Override
     public void close() {
         synchronized (this) {
@@ -334,7 +336,7 @@ public final class Fleet implements AutoCloseable {
         long deadline = System.nanoTime() + END_WITHIN.toNanos();
         for (Process process : alive) {
             while (process.isAlive() && System.nanoTime() < deadline) {
-                sleep(LOOK_EACH);
+                sleep(POLL_INTERVAL);
             }
             if (process.isAlive()) {
                 process.destroyForcibly().onExit().join();
@@ -345,16 +347,16 @@ public final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Asks the launcher of a state folder, another process, to start a node again.
+     * Asks the launcher of a data directory, which is another process, to restart a node.
      *
-     * @param dir the state folder
+     * @param dir the data directory
      * @param id the node
      */
     public static void requestStart(Path dir, String id) {
         try {
             Files.writeString(dir.resolve(id + REQUEST), "");
         } catch (IOException e) {
-            throw new FleetException("The request cannot be left in " + dir + ": " + e.getMessage() + ".");
+            throw new FleetException("The restart request cannot be written to " + dir + ": " + e.getMessage() + ".");
         }
     }
 

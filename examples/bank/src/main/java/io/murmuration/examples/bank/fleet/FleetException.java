@@ -1,13 +1,13 @@
 package io.murmuration.examples.bank.fleet;
 
-/** The nodes cannot be started or reached; the message says why and what to do. */
+/** Thrown if the nodes cannot be started or reached. The message gives the cause and the remedy. */
 public final class FleetException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Says what is in the way.
+     * Creates the exception.
      *
-     * @param message a full sentence with the way out
+     * @param message the problem and its remedy, as a full sentence
      */
     public FleetException(String message) {
         super(message);

@@ -5,24 +5,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How a node's JVM is started.
+ * The command that starts a node's JVM.
  *
  * @param classPath the class path
- * @param options options of the JVM
- * @param main the main class, with the command and its options behind it
+ * @param options the JVM options
+ * @param main the main class, followed by its arguments
  */
 public record JavaCommand(String classPath, List<String> options, List<String> main) {
     /**
-     * Quick to start, and small as long as little is remembered: five of them share a machine here. The heap grows to
-     * what a node needs whose ledger remembers as many payments as it may.
+     * Tuned for a quick start and a small initial heap, because five nodes share one machine. The maximum heap fits a
+     * ledger that remembers the maximum number of payments.
      */
     private static final List<String> OPTIONS =
             List.of("-Xms64m", "-Xmx1g", "-Xss512k", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
 
     /**
-     * A JVM as this one, with its class path.
+     * Uses this process's JVM and class path.
      *
-     * @param main the main class, with the command behind it
+     * @param main the main class, followed by its arguments
      * @return the command
      */
     public static JavaCommand likeThisOne(String... main) {
@@ -30,7 +30,7 @@ public record JavaCommand(String classPath, List<String> options, List<String> m
     }
 
     /**
-     * The same with another class path.
+     * Returns a copy with another class path.
      *
      * @param other the class path
      * @return the command

@@ -5,32 +5,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A node and where it listens.
+ * A node's name and ports.
  *
  * @param id its name
  * @param host the interface
- * @param httpPort the bank's HTTP
- * @param remotingPort what the nodes say to each other
- * @param managementPort the health of the node
+ * @param httpPort the port of the bank's HTTP API
+ * @param remotingPort the port for traffic between nodes
+ * @param managementPort the port for health checks
  */
 public record NodeSpec(String id, String host, int httpPort, int remotingPort, int managementPort) {
-    /** Where HTTP begins, unless something else is said. */
+    /** The default HTTP port of the first node. */
     public static final int HTTP_PORT = 8081;
 
-    /** Where remoting begins, unless something else is said. */
+    /** The default remoting port of the first node. */
     public static final int REMOTING_PORT = 25521;
 
-    /** Where management begins, unless something else is said. */
+    /** The default management port of the first node. */
     public static final int MANAGEMENT_PORT = 7626;
 
     /**
-     * Nodes {@code n1}, {@code n2} and so on, each on the ports behind those of the one before.
+     * Creates nodes {@code n1}, {@code n2} and so on, on consecutive ports.
      *
-     * @param count how many
+     * @param count the number of nodes
      * @param host the interface
-     * @param http the first port of HTTP
-     * @param remoting the first port of remoting
-     * @param management the first port of management
+     * @param http the first HTTP port
+     * @param remoting the first remoting port
+     * @param management the first management port
      * @return the nodes
      */
     public static List<NodeSpec> list(int count, String host, int http, int remoting, int management) {
@@ -42,7 +42,7 @@ public record NodeSpec(String id, String host, int httpPort, int remotingPort, i
     }
 
     /**
-     * Where its HTTP is.
+     * Returns the base URL of the node's HTTP API.
      *
      * @return the URL
      */
@@ -51,7 +51,7 @@ public record NodeSpec(String id, String host, int httpPort, int remotingPort, i
     }
 
     /**
-     * Where other nodes reach it.
+     * Returns the node's remoting address.
      *
      * @return host and port
      */

@@ -7,15 +7,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Looks whether ports are free before anything is started. */
+/** Checks that ports are free before any node starts. */
 public final class Ports {
     private Ports() {}
 
     /**
-     * Refuses to go on if a port is taken, or given twice.
+     * Fails if a port is invalid, taken or used twice.
      *
      * @param nodes the nodes that are about to start
-     * @throws FleetException with the port, what it is for, and the option that moves it
+     * @throws FleetException with the port, its purpose, and the option that changes it
      */
     public static void requireFree(List<NodeSpec> nodes) {
         Set<Integer> seen = new HashSet<>();
@@ -28,16 +28,16 @@ public final class Ports {
 
     private static void require(NodeSpec node, int port, String what, String option, Set<Integer> seen) {
         if (port < 1 || port > 65_535) {
-            throw new FleetException(
-                    "Port " + port + " (" + what + " of " + node.id() + ") does not exist; move it by " + option + ".");
+            throw new FleetException("Port " + port + " (" + what + " of " + node.id() + ") is out of range; change it"
+                    + " with " + option + ".");
         }
         if (!seen.add(port)) {
-            throw new FleetException(
-                    "Port " + port + " (" + what + " of " + node.id() + ") is used twice; move it by " + option + ".");
+            throw new FleetException("Port " + port + " (" + what + " of " + node.id() + ") is used twice; change it"
+                    + " with " + option + ".");
         }
         if (!isFree(node.host(), port)) {
             throw new FleetException("Port " + port + " (" + what + " of " + node.id() + ") on " + node.host()
-                    + " is taken; end the process that uses it, or move it by " + option + ".");
+                    + " is taken; stop the process that uses it, or change it with " + option + ".");
         }
     }
 

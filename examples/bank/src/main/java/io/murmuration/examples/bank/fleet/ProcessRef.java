@@ -9,23 +9,23 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A process, known again by its start: a pid alone may have gone to another process since.
+ * Identifies a process by its pid and start time, because a pid may be reused.
  *
- * @param pid its number
- * @param startMillis when it started, in milliseconds since 1970
+ * @param pid the process id
+ * @param startMillis its start time, in milliseconds since 1970
  */
 public record ProcessRef(long pid, long startMillis) {
     /** A killed process is gone at once, unless its disk hangs. */
     private static final long GONE_WITHIN_SECONDS = 5;
 
-    /** The system's idea of when it booted, from which starts are reckoned, may waver. */
+    /** Start times are computed from the system's boot time, which may drift. */
     private static final Duration SAME_START = Duration.ofSeconds(2);
 
     /**
-     * A process that is running.
+     * Identifies a running process.
      *
      * @param handle the process
-     * @return how to know it again
+     * @return the reference
      */
     public static ProcessRef of(ProcessHandle handle) {
         return new ProcessRef(
@@ -33,7 +33,7 @@ public record ProcessRef(long pid, long startMillis) {
     }
 
     /**
-     * The process, if it still runs and is the same.
+     * Finds the process, if it is still running.
      *
      * @return the process, or empty
      */
@@ -47,9 +47,9 @@ public record ProcessRef(long pid, long startMillis) {
     }
 
     /**
-     * Kills it: SIGKILL. Returns when the process is gone, or after {@value #GONE_WITHIN_SECONDS} s.
+     * Sends SIGKILL. Returns when the process is gone, or after {@value #GONE_WITHIN_SECONDS} s.
      *
-     * @return false if it does not run any more
+     * @return false if it is no longer running
      */
     public boolean kill() {
         return find().map(ProcessRef::killAndAwait).orElse(false);
@@ -64,27 +64,27 @@ public record ProcessRef(long pid, long startMillis) {
     }
 
     /**
-     * Stops it where it is: SIGSTOP.
+     * Pauses the process with SIGSTOP.
      *
-     * @return false if it does not run any more
+     * @return false if it is no longer running
      */
     public boolean pause() {
         return signal("STOP");
     }
 
     /**
-     * Lets it go on: SIGCONT.
+     * Resumes the process with SIGCONT.
      *
-     * @return false if it does not run any more
+     * @return false if it is no longer running
      */
     public boolean resume() {
         return signal("CONT");
     }
 
     /**
-     * Asks it to end in order: SIGTERM, and SIGCONT, without which a stopped process would not hear it.
+     * Requests a graceful shutdown with SIGTERM, followed by SIGCONT so that a paused process handles it.
      *
-     * @return false if it does not run any more
+     * @return false if it is no longer running
      */
     public boolean terminate() {
         boolean asked = find().map(ProcessHandle::destroy).orElse(false);
@@ -96,7 +96,7 @@ public record ProcessRef(long pid, long startMillis) {
             return false;
         }
         try {
-            // The shell's own kill, since not every machine has one as a program.
+            // Use the shell's built-in kill, because not every machine has the program.
             Process kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + pid)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What runs in a state folder, written by the launcher so that other commands find the nodes.
+ * Lists the processes of a data directory. The launcher writes it, so that other commands can find the nodes.
  *
  * @param launcher the process that started them
  * @param nodes the nodes
@@ -24,16 +24,16 @@ public record RunFile(ProcessRef launcher, List<Running> nodes) {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     /**
-     * A node of the file.
+     * A node in the file.
      *
-     * @param spec where it listens
+     * @param spec its name and ports
      * @param process its process, or null if it was never started
      */
     public record Running(NodeSpec spec, @Nullable ProcessRef process) {
         /**
-         * Whether it runs.
+         * Whether the node is running.
          *
-         * @return true if its process is there
+         * @return true if its process exists
          */
         public boolean isAlive() {
             return process != null && process.find().isPresent();
@@ -56,10 +56,10 @@ public record RunFile(ProcessRef launcher, List<Running> nodes) {
     }
 
     /**
-     * Reads the file of a state folder.
+     * Reads the file of a data directory.
      *
-     * @param dir the state folder
-     * @return what it says, or empty if there is none
+     * @param dir the data directory
+     * @return its contents, or empty if there is no file
      * @throws FleetException if it cannot be read
      */
     public static Optional<RunFile> read(Path dir) {
@@ -82,7 +82,7 @@ public record RunFile(ProcessRef launcher, List<Running> nodes) {
             return Optional.of(new RunFile(process(json.required("launcher")), nodes));
         } catch (IOException | IllegalArgumentException e) {
             throw new FleetException(
-                    file + " cannot be read (" + e.getMessage() + "); if no bank runs there, remove it.");
+                    file + " cannot be read (" + e.getMessage() + "); if no bank is running there, remove it.");
         }
     }
 

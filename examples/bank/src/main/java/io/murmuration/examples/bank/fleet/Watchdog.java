@@ -6,11 +6,11 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A small process of its own that kills the nodes when their launcher is gone, however it went. A node that runs sees
- * by itself that its launcher is gone; one that is stopped (SIGSTOP) sees nothing, and SIGKILL is all that reaches it.
+ * A small separate process that kills the nodes when their launcher ends in any way. A running node notices that by
+ * itself, but a paused one (SIGSTOP) cannot, and only SIGKILL ends it.
  */
 final class Watchdog implements AutoCloseable {
-    /** It lives until its input ends, and its input ends when the launcher does. Ctrl-C is for the launcher alone. */
+    /** Runs until its input ends, which happens when the launcher does. Only the launcher handles Ctrl-C. */
     private static final String SCRIPT = """
             trap '' INT TERM HUP
             pids=
@@ -25,11 +25,11 @@ final class Watchdog implements AutoCloseable {
             """;
 
     private final Process process;
-    private final Writer orders;
+    private final Writer commands;
 
     private Watchdog(Process process) {
         this.process = process;
-        this.orders = process.outputWriter(StandardCharsets.US_ASCII);
+        this.commands = process.outputWriter(StandardCharsets.US_ASCII);
     }
 
     static Watchdog start() {
@@ -44,17 +44,17 @@ final class Watchdog implements AutoCloseable {
     }
 
     void watch(long pid) {
-        order("watch " + pid);
+        send("watch " + pid);
     }
 
     void forget(long pid) {
-        order("forget " + pid);
+        send("forget " + pid);
     }
 
-    private synchronized void order(String order) {
+    private synchronized void send(String command) {
         try {
-            orders.write(order + "\n");
-            orders.flush();
+            commands.write(command + "\n");
+            commands.flush();
         } catch (IOException gone) {
             if (process.isAlive()) {
                 throw new UncheckedIOException(gone);
@@ -65,7 +65,7 @@ final class Watchdog implements AutoCloseable {
     @Override
     public synchronized void close() {
         try {
-            orders.close();
+            commands.close();
         } catch (IOException gone) {
             process.destroyForcibly();
         }

@@ -1,4 +1,4 @@
-/** Nodes as processes on one machine: started, killed, paused, and ended together with whoever started them. */
+/** Starts, kills and pauses nodes as processes on one machine, and ends them with their launcher. */
 @NullMarked
 package io.murmuration.examples.bank.fleet;
 

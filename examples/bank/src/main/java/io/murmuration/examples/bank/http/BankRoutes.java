@@ -41,7 +41,7 @@ import org.apache.pekko.http.javadsl.server.Rejection;
 import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Every request that the bank answers, on any node. Thread-safe: it holds a replica and nothing else. */
+/** The bank's HTTP routes, which are the same on every node. Thread-safe. */
 public final class BankRoutes extends AllDirectives {
     static final Duration BODY_WITHIN = Duration.ofSeconds(10);
 
@@ -50,10 +50,10 @@ public final class BankRoutes extends AllDirectives {
     private final Duration bodyWithin;
 
     /**
-     * The routes of one node.
+     * Creates the routes of one node.
      *
      * @param bank this node's replica
-     * @param events what {@code /events} says
+     * @param events the source of {@code /events}
      */
     public BankRoutes(Replica<Ledger> bank, EventStream events) {
         this(bank, events, BODY_WITHIN);
@@ -66,7 +66,7 @@ public final class BankRoutes extends AllDirectives {
     }
 
     /**
-     * All routes, with an answer in {@code application/problem+json} to whatever is none of them.
+     * Returns all routes. Any other request gets an {@code application/problem+json} response.
      *
      * @return the route to bind
      */
@@ -113,14 +113,14 @@ public final class BankRoutes extends AllDirectives {
 
     private Route account(String id) {
         return concat(
-                get(() -> query(asked -> balance(Body.account("account", id), asked))),
-                put(() -> extractRequest(request -> withBody(request, bytes -> open(id, Asked.of(request))))));
+                get(() -> query(options -> balance(Body.account("account", id), options))),
+                put(() -> extractRequest(request -> withBody(request, bytes -> open(id, RequestOptions.of(request))))));
     }
 
-    /** How a request wants to be answered. */
-    private record Asked(Duration timeout, boolean local, HttpRequest request) {
-        static Asked of(HttpRequest request) {
-            return new Asked(
+    /** A request with its timeout and read consistency. */
+    private record RequestOptions(Duration timeout, boolean local, HttpRequest request) {
+        static RequestOptions of(HttpRequest request) {
+            return new RequestOptions(
                     Query.timeout(query(request, "timeout")), Query.local(query(request, "consistency")), request);
         }
 
@@ -133,8 +133,8 @@ public final class BankRoutes extends AllDirectives {
         }
     }
 
-    private Route query(Function<Asked, CompletionStage<HttpResponse>> answer) {
-        return extractRequest(request -> answered(() -> answer.apply(Asked.of(request))));
+    private Route query(Function<RequestOptions, CompletionStage<HttpResponse>> answer) {
+        return extractRequest(request -> answered(() -> answer.apply(RequestOptions.of(request))));
     }
 
     /** What a payment needs besides its body. */
@@ -144,7 +144,8 @@ public final class BankRoutes extends AllDirectives {
         return extractRequest(request -> {
             IdempotencyKey key = IdempotencyKey.of(request);
             Function<byte[], CompletionStage<HttpResponse>> pay = bytes -> {
-                Payment payment = new Payment(key.paymentId(), Asked.of(request).timeout());
+                Payment payment =
+                        new Payment(key.paymentId(), RequestOptions.of(request).timeout());
                 return answer.apply(Body.parse(bytes, fields), payment);
             };
             return respondWithHeader(key.header(), () -> withBody(request, pay));
@@ -164,8 +165,8 @@ public final class BankRoutes extends AllDirectives {
         }
     }
 
-    private CompletionStage<HttpResponse> open(String id, Asked asked) {
-        return bank.ask(new Open(Body.account("account", id)), asked.timeout())
+    private CompletionStage<HttpResponse> open(String id, RequestOptions options) {
+        return bank.ask(new Open(Body.account("account", id)), options.timeout())
                 .thenApply(opened ->
                         Json.answer(opened.created() ? 201 : 200, Json.account(opened.account(), opened.balance())));
     }
@@ -189,8 +190,7 @@ public final class BankRoutes extends AllDirectives {
         String from = body.account("from");
         String to = body.account("to");
         if (from.equals(to)) {
-            throw new Problem.Thrown(
-                    Problem.malformed("to", "The money must go to another account than it comes from."));
+            throw new Problem.Thrown(Problem.malformed("to", "The source and destination accounts must differ."));
         }
         return bank.ask(new Transfer(from, to, body.amount(), payment.id()), payment.timeout())
                 .thenApply(done -> {
@@ -203,8 +203,8 @@ public final class BankRoutes extends AllDirectives {
                 });
     }
 
-    private CompletionStage<HttpResponse> balance(String account, Asked asked) {
-        return read(asked, ledger -> ledger.balanceOf(account)).thenApply(found -> {
+    private CompletionStage<HttpResponse> balance(String account, RequestOptions options) {
+        return read(options, ledger -> ledger.balanceOf(account)).thenApply(found -> {
             OptionalLong balance = found.value();
             return balance.isEmpty()
                     ? Problem.notOpen(account, found.index()).response()
@@ -213,10 +213,10 @@ public final class BankRoutes extends AllDirectives {
         });
     }
 
-    private CompletionStage<HttpResponse> accounts(Asked asked) {
-        String after = Query.after(asked.query("after"));
-        int limit = Query.limit(asked.query("limit"));
-        return read(asked, ledger -> ledger.page(after, limit)).thenApply(found -> {
+    private CompletionStage<HttpResponse> accounts(RequestOptions options) {
+        String after = Query.after(options.query("after"));
+        int limit = Query.limit(options.query("limit"));
+        return read(options, ledger -> ledger.page(after, limit)).thenApply(found -> {
             ObjectNode answer = Json.object();
             ArrayNode accounts = answer.putArray("accounts");
             for (Balance balance : found.value().accounts()) {
@@ -226,19 +226,19 @@ public final class BankRoutes extends AllDirectives {
         });
     }
 
-    private CompletionStage<HttpResponse> total(Asked asked) {
+    private CompletionStage<HttpResponse> total(RequestOptions options) {
         return read(
-                        asked,
+                        options,
                         ledger ->
                                 Json.object().put("accounts", ledger.accounts()).put("total", ledger.total()))
                 .thenApply(found -> Json.answer(200, found.value().put("index", found.index())));
     }
 
-    private <T> CompletionStage<Indexed<T>> read(Asked asked, Function<Ledger, T> query) {
-        if (asked.local()) {
+    private <T> CompletionStage<Indexed<T>> read(RequestOptions options, Function<Ledger, T> query) {
+        if (options.local()) {
             return bank.readLocal(query);
         }
-        return bank.readIndexed(query, asked.timeout());
+        return bank.readIndexed(query, options.timeout());
     }
 
     private RejectionHandler rejections() {
@@ -269,7 +269,7 @@ public final class BankRoutes extends AllDirectives {
         return HttpResponse.create()
                 .withEntity(
                         ContentTypes.TEXT_PLAIN_UTF8,
-                        "This is a node of a replicated bank. What it answers is described at /openapi.yaml.\n");
+                        "This is a node of a replicated bank. Its API is described at /openapi.yaml.\n");
     }
 
     private static HttpResponse openApi() {

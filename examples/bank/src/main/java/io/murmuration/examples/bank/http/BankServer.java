@@ -14,10 +14,10 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /** The bank's HTTP interface of one node, bound to a port. */
 public final class BankServer {
-    /** How long requests that are under way may take when the node stops. */
+    /** How long requests in flight may take when the node stops. */
     private static final Duration END_WITHIN = Duration.ofSeconds(3);
 
-    /** A connection outlives the longest deadline that a request may set, by enough to carry the answer. */
+    /** The idle timeout exceeds the longest timeout that a request may set, with time left for the response. */
     private static final Duration IDLE_AT_MOST = Query.TIMEOUT_MAX.plusSeconds(60);
 
     private final ServerBinding binding;
@@ -33,9 +33,9 @@ public final class BankServer {
      *
      * @param system the node's ActorSystem
      * @param bank the node's replica
-     * @param host the interface to bind; 127.0.0.1 unless others shall reach it
+     * @param host the interface to bind; 127.0.0.1 unless other machines need access
      * @param port the port, or 0 for a free one
-     * @param diskBytes how much of the disk the node takes
+     * @param diskBytes the node's disk usage
      * @return the server; fails if the port is taken
      */
     public static CompletionStage<BankServer> bind(
@@ -50,17 +50,17 @@ public final class BankServer {
 
     static ServerSettings settings(ActorSystem<?> system) {
         ServerSettings defaults = ServerSettings.create(system.settings().config());
-        // Each request has a deadline of its own, so that the answer can tell "not applied" from "unknown".
+        // Each request has its own deadline, so that the response can distinguish "not applied" from "unknown".
         ServerSettings.Timeouts timeouts = defaults.getTimeouts()
                 .withRequestTimeout(scala.concurrent.duration.Duration.Inf())
                 .withIdleTimeout(scala.concurrent.duration.Duration.fromNanos(IDLE_AT_MOST.toNanos()));
-        // Pekko says 503 to what is under way at the end, which here means: surely without effect.
+        // By default Pekko returns 503 for requests in flight at shutdown, which in this API means "not applied".
         return defaults.withTimeouts(timeouts)
                 .withTerminationDeadlineExceededResponse(Problem.stopped().response());
     }
 
     /**
-     * Where it is bound.
+     * Returns the bound address.
      *
      * @return address and port
      */
@@ -69,9 +69,9 @@ public final class BankServer {
     }
 
     /**
-     * Takes no more requests, and lets those under way end.
+     * Stops accepting requests, and lets those in flight finish.
      *
-     * @return done, within a few seconds
+     * @return completed within a few seconds
      */
     public CompletionStage<Done> stop() {
         events.close();

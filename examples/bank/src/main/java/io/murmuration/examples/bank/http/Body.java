@@ -13,14 +13,14 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A request's body: one flat JSON object with exactly the fields that are expected. Whatever else there is makes the
- * request malformed, and the problem names the field.
+ * Parses a request body: one flat JSON object with exactly the expected fields. Anything else is malformed, and the
+ * problem names the field.
  */
 final class Body {
     private static final JsonFactory FACTORY = new JsonFactory();
     private static final BigInteger AMOUNT_MAX = BigInteger.valueOf(Long.MAX_VALUE);
 
-    /** What is wrong when no single field is. */
+    /** The field name of a problem that concerns the whole body. */
     private static final String WHOLE = "body";
 
     private final Map<String, Object> values;
@@ -41,7 +41,7 @@ final class Body {
         } catch (JsonProcessingException e) {
             throw malformed(WHOLE, "The body is not JSON: " + e.getOriginalMessage());
         } catch (IOException e) {
-            // Bytes that are no characters: there is no other input that could fail.
+            // The input is in memory, so this can only be an invalid character encoding.
             throw malformed(WHOLE, "The body is not JSON: " + e.getMessage());
         }
     }
@@ -56,16 +56,17 @@ final class Body {
             if (!fields.contains(field)) {
                 throw malformed(
                         shown(field),
-                        "There is no field \"" + shown(field) + "\"; expected are " + String.join(", ", fields) + ".");
+                        "There is no field \"" + shown(field) + "\"; the expected fields are "
+                                + String.join(", ", fields) + ".");
             }
             parser.nextToken();
             Object value = field.equals("amount") ? amount(parser) : account(parser, field);
             if (values.put(field, value) != null) {
-                throw malformed(field, "The field \"" + field + "\" is there twice.");
+                throw malformed(field, "The field \"" + field + "\" appears twice.");
             }
         }
         if (parser.nextToken() != null) {
-            throw malformed(WHOLE, "There is more behind the JSON object.");
+            throw malformed(WHOLE, "There is more data after the JSON object.");
         }
         return values;
     }
@@ -73,7 +74,7 @@ final class Body {
     private static Long amount(JsonParser parser) throws IOException {
         if (parser.currentToken() == JsonToken.VALUE_NUMBER_FLOAT) {
             throw malformed(
-                    "amount", "The amount must be a whole number of cents, written without point and exponent.");
+                    "amount", "The amount must be a whole number of cents, without a decimal point or exponent.");
         }
         if (parser.currentToken() != JsonToken.VALUE_NUMBER_INT) {
             throw malformed("amount", "The amount must be a number, not " + kind(parser) + ".");
@@ -100,7 +101,7 @@ final class Body {
             throw malformed(
                     field,
                     "The account id \"" + shown(text)
-                            + "\" is not usable; it has 1 to 64 letters, digits, hyphens and underscores.");
+                            + "\" is invalid; use 1 to 64 letters, digits, hyphens and underscores.");
         }
         return text;
     }
@@ -111,7 +112,7 @@ final class Body {
             case START_ARRAY -> "an array";
             case VALUE_STRING -> "a string";
             case VALUE_NULL -> "null";
-            case VALUE_TRUE, VALUE_FALSE -> "a truth value";
+            case VALUE_TRUE, VALUE_FALSE -> "a boolean";
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> "a number";
             default -> parser.currentToken().name().toLowerCase(Locale.ROOT);
         };
@@ -136,7 +137,7 @@ final class Body {
     private Object get(String field) {
         Object value = values.get(field);
         if (value == null) {
-            throw new IllegalStateException("The field " + field + " was not asked for.");
+            throw new IllegalStateException("The field " + field + " is not one of the parsed fields.");
         }
         return value;
     }

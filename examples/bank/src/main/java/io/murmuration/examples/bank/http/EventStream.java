@@ -22,11 +22,11 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node sees of the group, as it changes: the replica is looked at four times a second, and what differs from
- * what was said last is sent.
+ * Streams this node's view of the group as server-sent events. It polls the replica four times a second, and sends the
+ * view when it has changed.
  */
 public final class EventStream {
-    private static final Duration LOOK_EACH = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration WINDOW_WITHIN = Duration.ofMillis(300);
     private static final Duration HEARTBEAT_EACH = Duration.ofSeconds(5);
     private static final String HEARTBEAT = ":\n\n";
@@ -36,10 +36,10 @@ public final class EventStream {
     private final SharedKillSwitch end = KillSwitches.shared("bank-events");
 
     /**
-     * The stream of one node.
+     * Creates the stream of one node.
      *
      * @param bank this node's replica
-     * @param diskBytes how much of the disk this node takes; must be quick
+     * @param diskBytes this node's disk usage; must be quick
      */
     public EventStream(Replica<Ledger> bank, LongSupplier diskBytes) {
         this.bank = bank;
@@ -61,15 +61,15 @@ public final class EventStream {
     }
 
     private Source<String, NotUsed> views() {
-        return Source.tick(Duration.ZERO, LOOK_EACH, NotUsed.notUsed())
+        return Source.tick(Duration.ZERO, POLL_INTERVAL, NotUsed.notUsed())
                 .mapMaterializedValue(cancellable -> NotUsed.notUsed())
                 .mapAsync(1, tick -> view())
                 .statefulMapConcat(() -> {
                     String[] last = {""};
                     return view -> {
-                        boolean news = !view.isEmpty() && !view.equals(last[0]);
+                        boolean changed = !view.isEmpty() && !view.equals(last[0]);
                         last[0] = view;
-                        return news ? List.of(view) : List.of();
+                        return changed ? List.of(view) : List.of();
                     };
                 });
     }
@@ -80,7 +80,7 @@ public final class EventStream {
                 .exceptionally(failure -> "");
     }
 
-    /** A machine that is stuck is told of without its window, and at once: its own deadline is seconds away. */
+    /** Times out early, so that a stuck state machine is reported promptly, without its window. */
     private CompletionStage<Indexed<Ledger.Window>> window() {
         return bank.readLocal(Ledger::window)
                 .toCompletableFuture()

@@ -8,11 +8,11 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says in HTTP why something did not come about. */
+/** Maps failures to HTTP problem responses. */
 final class Failures {
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
-    private static final String ANEW = "then ask with a new Idempotency-Key: this one stays refused.";
+    private static final String USE_NEW_KEY = "then retry with a new Idempotency-Key: this key will always be refused.";
 
     private Failures() {}
 
@@ -30,14 +30,14 @@ final class Failures {
             return notApplied(notApplied);
         }
         if (failure instanceof OutcomeUnknownException.ReplyLost) {
-            return Problem.outcomeUnknown(said(failure));
+            return Problem.outcomeUnknown(message(failure));
         }
         if (failure instanceof OutcomeUnknownException) {
             return Problem.outcomeUnknown(
-                    said(failure) + " Ask again with the same Idempotency-Key: it is carried out once at most.");
+                    message(failure) + " Retry with the same Idempotency-Key: the payment is executed at most once.");
         }
-        LOG.error("A request failed for a reason that nobody expected.", failure);
-        return Problem.of(500, "internal", "Internal error", "The node could not answer; its log says why.");
+        LOG.error("A request failed with an unexpected error.", failure);
+        return Problem.of(500, "internal", "Internal error", "The node could not process the request; see its log.");
     }
 
     private static Problem notApplied(NotAppliedException failure) {
@@ -45,36 +45,40 @@ final class Failures {
             return Refusal.of(rejected).map(Failures::refused).orElseGet(() -> unknownReason(rejected));
         }
         if (failure instanceof NotAppliedException.Overloaded) {
-            return Problem.of(429, "overloaded", "Overloaded", said(failure));
+            return Problem.of(429, "overloaded", "Overloaded", message(failure));
         }
         if (failure instanceof NotAppliedException.TooLarge) {
-            return Problem.of(413, "too-large", "Command too large", said(failure));
+            return Problem.of(413, "too-large", "Command too large", message(failure));
         }
         if (failure instanceof NotAppliedException.Unsupported) {
-            LOG.error("The ledger does not know a command of its own.", failure);
-            return Problem.of(500, "internal", "Internal error", said(failure));
+            LOG.error("The ledger does not support one of the bank's own commands.", failure);
+            return Problem.of(500, "internal", "Internal error", message(failure));
         }
         return Problem.of(
-                503, "not-applied", "Not applied", said(failure) + " It was surely without effect: ask again.");
+                503,
+                "not-applied",
+                "Not applied",
+                message(failure) + " The request had no effect and is safe to" + " retry.");
     }
 
-    /** The same words are said again when the same key comes again, whatever holds by then. */
+    /** The texts use the past tense, because a retry with the same key gets the same refusal in any later state. */
     private static Problem refused(Refusal.At at) {
         int status = at.refusal() == Refusal.NO_SUCH_ACCOUNT ? 404 : 409;
         String detail = switch (at.refusal()) {
-            case NO_SUCH_ACCOUNT -> "An account that is named was not open; open it by PUT /accounts/{id}, " + ANEW;
-            case INSUFFICIENT_FUNDS -> "There was less in the account than was asked for; pay in, " + ANEW;
+            case NO_SUCH_ACCOUNT ->
+                "An account of the payment was not open; open it with PUT" + " /accounts/{id}, " + USE_NEW_KEY;
+            case INSUFFICIENT_FUNDS -> "The balance was less than the amount; deposit money, " + USE_NEW_KEY;
             case BALANCE_OVERFLOW -> "The balance would have exceeded " + Long.MAX_VALUE + " cents.";
-            case IDEMPOTENCY_CONFLICT -> "The Idempotency-Key was used for another payment; take a new one.";
+            case IDEMPOTENCY_CONFLICT -> "The Idempotency-Key was used for another payment; use a new one.";
         };
         return new Problem(status, at.refusal().code(), at.refusal().title(), detail, null, at.index());
     }
 
     private static Problem unknownReason(NotAppliedException.Rejected rejected) {
-        return new Problem(409, "rejected", "Rejected", said(rejected), null, rejected.index());
+        return new Problem(409, "rejected", "Rejected", message(rejected), null, rejected.index());
     }
 
-    private static String said(Throwable failure) {
+    private static String message(Throwable failure) {
         return failure.getMessage() == null ? failure.toString() : failure.getMessage();
     }
 }

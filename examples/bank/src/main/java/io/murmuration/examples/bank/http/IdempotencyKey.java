@@ -9,11 +9,11 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * The header by which a payment is known again. The answer always carries one: the request's own, or one that was made
- * up.
+ * The header that identifies a payment across retries. The response always carries one: the request's own, or a
+ * generated one.
  *
  * @param value 1 to 128 printable characters
- * @param usable false if the request's own cannot be used, and another was made up for the answer
+ * @param usable false if the request's key is invalid, and another was generated for the response
  */
 record IdempotencyKey(String value, boolean usable) {
     private static final String NAME = "Idempotency-Key";
@@ -35,7 +35,7 @@ record IdempotencyKey(String value, boolean usable) {
     String paymentId() {
         if (!usable) {
             throw new Problem.Thrown(Problem.malformed(
-                    NAME, "The header Idempotency-Key must be there once, with 1 to 128 printable characters."));
+                    NAME, "The header Idempotency-Key must appear once, with 1 to 128 printable characters."));
         }
         return value;
     }

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * An error as {@code application/problem+json} (RFC 9457).
  *
  * @param status the HTTP status
- * @param code what kind of problem, for a program; also the end of its {@code type}
- * @param title what kind of problem, for a person
- * @param detail what it is this time, and what to do
- * @param field which part of the request is wrong, or null
- * @param index where in the log the ledger said no, or null
+ * @param code the machine-readable kind of problem; also the suffix of its {@code type}
+ * @param title the human-readable kind of problem
+ * @param detail the specific cause and the remedy
+ * @param field the invalid part of the request, or null
+ * @param index the log index at which the ledger refused the request, or null
  */
 record Problem(
         int status,
@@ -52,7 +52,7 @@ record Problem(
                 408,
                 "too-slow",
                 "Body too slow",
-                "The body did not arrive in time; it was surely without effect: send it again.");
+                "The body did not arrive in time. The request had no effect and is safe to retry.");
     }
 
     static Problem outcomeUnknown(String detail) {
@@ -60,8 +60,8 @@ record Problem(
     }
 
     static Problem stopped() {
-        return outcomeUnknown("The node stopped before it knew the outcome."
-                + " Ask another node, with the same Idempotency-Key: it is carried out once at most.");
+        return outcomeUnknown("The node stopped before it knew the outcome. Retry on another node with the same"
+                + " Idempotency-Key: the payment is executed at most once.");
     }
 
     static Problem notFound(String path) {
@@ -69,7 +69,7 @@ record Problem(
     }
 
     static Problem notOpen(String account, long index) {
-        String detail = "The account " + account + " is not open; open it by PUT /accounts/" + account + ".";
+        String detail = "The account " + account + " is not open; open it with PUT /accounts/" + account + ".";
         return new Problem(404, "no-such-account", "No such account", detail, null, index);
     }
 
@@ -92,7 +92,7 @@ record Problem(
         return status == 429 ? response.addHeader(RawHeader.create("Retry-After", "1")) : response;
     }
 
-    /** Carries a problem out of the depth of a parser. */
+    /** Carries a problem out of a parser as an exception. */
     static final class Thrown extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a request says behind its question mark, and in its headers. */
+/** Parses and validates a request's query parameters. */
 final class Query {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
     static final Duration TIMEOUT_MAX = Duration.ofMinutes(5);

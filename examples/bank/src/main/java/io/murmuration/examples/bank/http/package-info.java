@@ -1,4 +1,4 @@
-/** The bank's HTTP interface: JSON in and out, problems as RFC 9457 wants them, and a stream of what this node sees. */
+/** The bank's HTTP API: JSON requests and responses, RFC 9457 problems, and a stream of this node's status. */
 @NullMarked
 package io.murmuration.examples.bank.http;
 

@@ -3,16 +3,16 @@ package io.murmuration.examples.bank.ledger;
 import io.murmuration.machine.Command;
 import java.util.regex.Pattern;
 
-/** What can be asked of the bank. Checked when made, so that the ledger never meets a command that makes no sense. */
+/** The bank's commands. Their constructors validate them, so that the ledger never sees an invalid one. */
 public sealed interface BankCommand {
-    /** What an account may be called. */
+    /** The pattern of a valid account id. */
     Pattern ACCOUNT = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     /** The longest payment id. */
     int PAYMENT_ID_MAX = 128;
 
     /**
-     * Opens an account with nothing in it; says so if it is open already.
+     * Opens an empty account. The reply shows whether it was already open.
      *
      * @param account its id
      */
@@ -24,11 +24,11 @@ public sealed interface BankCommand {
     }
 
     /**
-     * Brings money in from outside.
+     * Deposits money into an account.
      *
-     * @param account where to
-     * @param cents how much; positive
-     * @param paymentId what this payment is known by, when it is asked for again
+     * @param account the receiving account
+     * @param cents the amount; positive
+     * @param paymentId identifies this payment across retries
      */
     record Deposit(String account, long cents, String paymentId) implements BankCommand, Command<Receipt> {
         /** Checks each component. */
@@ -39,11 +39,11 @@ public sealed interface BankCommand {
     }
 
     /**
-     * Takes money out.
+     * Withdraws money from an account.
      *
-     * @param account where from
-     * @param cents how much; positive
-     * @param paymentId what this payment is known by, when it is asked for again
+     * @param account the paying account
+     * @param cents the amount; positive
+     * @param paymentId identifies this payment across retries
      */
     record Withdraw(String account, long cents, String paymentId) implements BankCommand, Command<Receipt> {
         /** Checks each component. */
@@ -56,10 +56,10 @@ public sealed interface BankCommand {
     /**
      * Moves money from one account to another.
      *
-     * @param from where from
-     * @param to where to; another account
-     * @param cents how much; positive
-     * @param paymentId what this payment is known by, when it is asked for again
+     * @param from the paying account
+     * @param to the receiving account, which must differ
+     * @param cents the amount; positive
+     * @param paymentId identifies this payment across retries
      */
     record Transfer(String from, String to, long cents, String paymentId)
             implements BankCommand, Command<TransferReceipt> {
@@ -76,12 +76,12 @@ public sealed interface BankCommand {
     }
 
     /**
-     * What is known when an account was opened.
+     * The outcome of opening an account.
      *
      * @param account its id
-     * @param balance what is in it
-     * @param created false if it was open before
-     * @param index the index of the entry that asked
+     * @param balance its balance
+     * @param created false if it was already open
+     * @param index the log index of the command
      */
     record Opened(String account, long balance, boolean created, long index) {}
 
@@ -89,7 +89,7 @@ public sealed interface BankCommand {
      * The outcome of a deposit or a withdrawal.
      *
      * @param account the account
-     * @param balance what was in it right after
+     * @param balance its balance right after the payment
      * @param index the index at which the payment took effect
      */
     record Receipt(String account, long balance, long index) {}
@@ -104,7 +104,7 @@ public sealed interface BankCommand {
     record TransferReceipt(Balance from, Balance to, long index) {}
 
     /**
-     * What is in an account.
+     * The balance of an account.
      *
      * @param account its id
      * @param balance in cents; never negative
@@ -114,7 +114,7 @@ public sealed interface BankCommand {
     private static void requireAccount(String account) {
         if (!ACCOUNT.matcher(account).matches()) {
             throw new IllegalArgumentException("The account id \"" + account
-                    + "\" is not usable; take 1 to 64 letters, digits, hyphens and underscores.");
+                    + "\" is invalid; use 1 to 64 letters, digits, hyphens and underscores.");
         }
     }
 
@@ -123,15 +123,15 @@ public sealed interface BankCommand {
             throw new IllegalArgumentException("The amount is " + cents + "; it must be positive.");
         }
         if (!isPaymentId(paymentId)) {
-            throw new IllegalArgumentException("The payment id must have 1 to 128 printable characters of ASCII.");
+            throw new IllegalArgumentException("The payment id must have 1 to 128 printable ASCII characters.");
         }
     }
 
     /**
-     * Whether a text can be a payment id.
+     * Whether a string is a valid payment id.
      *
-     * @param text any text
-     * @return true for 1 to 128 printable characters of ASCII, neither beginning nor ending with a space
+     * @param text any string
+     * @return true for 1 to 128 printable ASCII characters without a leading or trailing space
      */
     static boolean isPaymentId(String text) {
         return !text.isEmpty()

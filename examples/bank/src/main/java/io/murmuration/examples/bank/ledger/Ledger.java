@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * All accounts, and the payments that were decided lately. Immutable. The sum of the balances is what was deposited
- * less what was withdrawn, no balance is below zero, and a payment id is carried out once.
+ * The bank's state: all accounts and the recently decided payments. Immutable. The sum of the balances equals deposits
+ * minus withdrawals, no balance is negative, and a payment id is executed once.
  */
 public final class Ledger {
     private final TreePMap<String, Long> balances;
@@ -169,7 +169,7 @@ public final class Ledger {
     }
 
     /**
-     * What is in an account.
+     * Returns the balance of an account.
      *
      * @param account its id
      * @return the balance in cents, or empty if it is not open
@@ -180,7 +180,7 @@ public final class Ledger {
     }
 
     /**
-     * How many accounts are open.
+     * Counts the open accounts.
      *
      * @return their number
      */
@@ -198,10 +198,10 @@ public final class Ledger {
     }
 
     /**
-     * A part of the accounts, sorted by id.
+     * Returns a page of accounts, sorted by id.
      *
-     * @param after the id behind which to begin; empty for the beginning
-     * @param limit how many at most
+     * @param after the id after which the page begins; empty for the first page
+     * @param limit the maximum number of accounts
      * @return the accounts, and where the next page begins
      */
     public Page page(String after, int limit) {
@@ -217,10 +217,10 @@ public final class Ledger {
     }
 
     /**
-     * Some accounts.
+     * A page of accounts.
      *
      * @param accounts sorted by id
-     * @param next the id behind which the next page begins, or null if this is the last page
+     * @param next the id after which the next page begins, or null if this is the last page
      */
     public record Page(List<Balance> accounts, @Nullable String next) {
         /** Copies the list. */
@@ -242,17 +242,17 @@ public final class Ledger {
     /**
      * How far back payment ids are remembered.
      *
-     * @param payments how many
+     * @param payments the number of remembered payments
      * @param millis how long before the latest payment the oldest of them was decided, in {@code Meta.elapsed()}
      */
     public record Window(int payments, long millis) {}
 
     /**
-     * The ledger in plain lists and maps, as it is encoded.
+     * The ledger's encoded form, in plain lists and maps.
      *
-     * @param balances each account and what is in it
-     * @param payments the payments that are remembered, oldest first
-     * @param elapsedMillis {@code Meta.elapsed()} of the latest command that changed something
+     * @param balances the balance of each account
+     * @param payments the remembered payments, oldest first
+     * @param elapsedMillis {@code Meta.elapsed()} of the latest command that changed the state
      */
     record Image(Map<String, Long> balances, List<Remembered> payments, long elapsedMillis) {}
 

@@ -7,12 +7,15 @@ import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
 
-/** Which payments were decided lately. Immutable; bounded by age and by number, and the oldest are forgotten first. */
+/**
+ * Remembers recently decided payments, to deduplicate retries. Immutable; bounded by age and by count, and the oldest
+ * are evicted first.
+ */
 final class PaymentMemory {
     static final int PAYMENTS_MAX = 1_000_000;
     static final long AGE_MAX_MILLIS = 24L * 60 * 60 * 1000;
 
-    /** One payment is added at a time, so forgetting a few at a time keeps up, and no single command takes long. */
+    /** Payments are added one at a time, so evicting a few per command keeps up, and no command takes long. */
     private static final int FORGET_AT_ONCE = 16;
 
     private final int max;

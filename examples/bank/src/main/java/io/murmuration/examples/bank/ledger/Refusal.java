@@ -4,13 +4,13 @@ import io.murmuration.NotAppliedException;
 import java.util.Optional;
 
 /**
- * Why the ledger says no. The reason that travels with a rejection is one of these codes, followed by the index of the
- * first outcome if the payment was refused before.
+ * The reasons for which the ledger refuses a payment. A rejection carries one of these codes, followed by the index of
+ * the first refusal if the payment is a retry.
  */
 public enum Refusal {
     /** An account that the payment names is not open. */
     NO_SUCH_ACCOUNT("no-such-account", "No such account"),
-    /** There is less in the account than the payment takes out. */
+    /** The balance is less than the amount. */
     INSUFFICIENT_FUNDS("insufficient-funds", "Insufficient funds"),
     /** The balance would exceed what a {@code long} holds. */
     BALANCE_OVERFLOW("balance-overflow", "Balance overflow"),
@@ -28,7 +28,7 @@ public enum Refusal {
     }
 
     /**
-     * The refusal as a program reads it.
+     * Returns the machine-readable code.
      *
      * @return lower case words joined by hyphens
      */
@@ -37,7 +37,7 @@ public enum Refusal {
     }
 
     /**
-     * The refusal as a person reads it.
+     * Returns the human-readable title.
      *
      * @return a few words
      */
@@ -50,18 +50,18 @@ public enum Refusal {
     }
 
     /**
-     * A refusal and where it was first said.
+     * A refusal and the index at which it was first decided.
      *
-     * @param refusal why
+     * @param refusal the reason
      * @param index the index of the entry that was refused first
      */
     public record At(Refusal refusal, long index) {}
 
     /**
-     * Finds the refusal in a rejection.
+     * Parses the refusal in a rejection.
      *
-     * @param rejected what the replica said
-     * @return the refusal with the index of its first outcome; empty if the words are none of the ledger's
+     * @param rejected the replica's exception
+     * @return the refusal with the index of its first outcome; empty if the reason is not one of the ledger's codes
      */
     public static Optional<At> of(NotAppliedException.Rejected rejected) {
         String reason = rejected.reason();

@@ -3,17 +3,17 @@ package io.murmuration.examples.bank.ledger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A payment that was carried out or refused, with all that is needed to give the same answer again.
+ * A payment that was executed or refused, with everything needed to repeat its reply.
  *
- * @param paymentId what it is known by
+ * @param paymentId its id
  * @param from the account that paid, or null for a deposit
  * @param to the account that was paid, or null for a withdrawal
- * @param cents how much
- * @param index where it was decided
+ * @param cents the amount
+ * @param index the log index at which it was decided
  * @param elapsedMillis when it was decided, in {@code Meta.elapsed()}
- * @param refusal why it was refused, or null if it was carried out
- * @param fromBalance what was in {@code from} right after; 0 if there is none
- * @param toBalance what was in {@code to} right after; 0 if there is none
+ * @param refusal why it was refused, or null if it was executed
+ * @param fromBalance the balance of {@code from} right after; 0 if there is none
+ * @param toBalance the balance of {@code to} right after; 0 if there is none
  */
 record Remembered(
         String paymentId,

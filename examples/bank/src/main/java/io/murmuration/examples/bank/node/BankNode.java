@@ -31,11 +31,11 @@ public final class BankNode {
     /**
      * Starts the node of this process.
      *
-     * @param self where it listens
-     * @param members the name and address of each founder, as {@code name=host:port}
-     * @param dir the state folder; the node's own data is in a folder of its name in there
-     * @return the running node, whose HTTP is bound
-     * @throws FleetException if a port is taken or the folder cannot be used
+     * @param self its name and ports
+     * @param members the name and address of each initial member, as {@code name=host:port}
+     * @param dir the data directory; the node uses the subdirectory of its name
+     * @return the running node, with its HTTP port bound
+     * @throws FleetException if a port is taken or the directory cannot be used
      */
     public static BankNode start(NodeSpec self, List<String> members, Path dir) {
         Ports.requireFree(List.of(self));
@@ -43,7 +43,8 @@ public final class BankNode {
         try {
             Files.createDirectories(dir);
         } catch (IOException e) {
-            throw new FleetException("The folder " + dir + " cannot be used (" + e + "); name another by --dir.");
+            throw new FleetException(
+                    "The directory " + dir + " cannot be used (" + e + "); choose another with" + " --dir.");
         }
         MurmurationNode node = MurmurationNode.start(config(self, members, data));
         Replica<Ledger> bank = node.start(Group.of(GROUP, Ledger.machine()));
@@ -54,7 +55,8 @@ public final class BankNode {
             CoordinatedShutdown.get(node.system())
                     .addTask(CoordinatedShutdown.PhaseServiceUnbind(), "bank-http", server::stop);
         } catch (CompletionException e) {
-            throw new FleetException(self.url() + " cannot be bound (" + e.getCause() + "); move it by --http-port.");
+            throw new FleetException(
+                    self.url() + " cannot be bound (" + e.getCause() + "); change the port with" + " --http-port.");
         }
         return new BankNode(node);
     }

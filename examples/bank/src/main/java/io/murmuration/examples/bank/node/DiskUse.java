@@ -7,30 +7,30 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** How much of the disk a folder takes; looked up every two seconds at most. Thread-safe. */
+/** Measures the disk usage of a directory, at most once every two seconds. Thread-safe. */
 final class DiskUse implements LongSupplier {
     private static final long FRESH_NANOS = 2_000_000_000L;
 
-    private final Path folder;
+    private final Path directory;
     private long bytes;
-    private long lookedAt = System.nanoTime() - FRESH_NANOS;
+    private long measuredAt = System.nanoTime() - FRESH_NANOS;
 
-    DiskUse(Path folder) {
-        this.folder = folder;
+    DiskUse(Path directory) {
+        this.directory = directory;
     }
 
     @Override
     public synchronized long getAsLong() {
         long now = System.nanoTime();
-        if (now - lookedAt >= FRESH_NANOS) {
+        if (now - measuredAt >= FRESH_NANOS) {
             bytes = measure();
-            lookedAt = now;
+            measuredAt = now;
         }
         return bytes;
     }
 
     private long measure() {
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             return files.mapToLong(DiskUse::size).sum();
         } catch (IOException | UncheckedIOException gone) {
             return bytes;

@@ -9,22 +9,22 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a file of payments from a seed, always the same. First each account is funded by one deposit; then payments go
- * between accounts that are drawn by Zipf's law, so that a few are busy and many are quiet; then and again somebody
- * wants more than there ever can be, and must be refused in whatever order the payments are carried out.
+ * Generates a file of payments deterministically from a seed. First each account is funded by one deposit. Then the
+ * accounts of each payment are chosen by Zipf's law, so that a few are busy and many are quiet. Some withdrawals exceed
+ * the sum of all deposits, and must be refused in any order of execution.
  *
- * @param seed where the randomness comes from
- * @param rows how many payments
- * @param accounts how many accounts
+ * @param seed the random seed
+ * @param rows the number of payments
+ * @param accounts the number of accounts
  */
 public record Generator(long seed, int rows, int accounts) {
-    /** The seed of the file that is shipped. */
+    /** The seed of the bundled file. */
     public static final long SEED = 20_240_229;
 
-    /** How many payments the shipped file has. */
+    /** The number of payments in the bundled file. */
     public static final int ROWS = 20_000;
 
-    /** How many accounts the shipped file names. */
+    /** The number of accounts in the bundled file. */
     public static final int ACCOUNTS = 500;
 
     private static final double ZIPF = 1.05;
@@ -32,25 +32,26 @@ public record Generator(long seed, int rows, int accounts) {
     private static final double DEPOSITS = 0.06;
     private static final double WITHDRAWALS = 0.08;
 
-    /** Amounts are log-normal, as amounts of people's payments are: mostly small, now and then large. */
+    /** Amounts are log-normal, like real payments: mostly small, occasionally large. */
     private static final double MEDIAN_CENTS = 2_500;
 
     private static final double SPREAD = 1.2;
     private static final long AMOUNT_MAX = 5_000_000;
 
-    /** Checks that there is a deposit for each account, and somebody to pay. */
+    /** Checks that there are at least two accounts, and a row for each account's deposit. */
     public Generator {
         if (accounts < 2 || accounts > 9_999) {
-            throw new IllegalArgumentException("There are " + accounts + " accounts; take 2 to 9999.");
+            throw new IllegalArgumentException("There are " + accounts + " accounts; use 2 to 9999.");
         }
         if (rows < accounts || rows > 10_000_000) {
             throw new IllegalArgumentException(
-                    "There are " + rows + " rows; take at least one for each of the " + accounts + " accounts.");
+                    "There are " + rows + " rows; use at most 10,000,000, and at least one for each of" + " the "
+                            + accounts + " accounts.");
         }
     }
 
     /**
-     * Makes the payments.
+     * Generates the payments.
      *
      * @return the lines of the file, the header first
      */
@@ -70,7 +71,7 @@ public record Generator(long seed, int rows, int accounts) {
         for (Draft draft : drafts) {
             deposited += draft.from == null ? draft.amount : 0;
         }
-        // The id is the payment's key: files of several seeds can be carried out by one bank.
+        // The id is the idempotency key, so it includes the seed: one bank can load files of several seeds.
         String prefix = seed == SEED ? "p" : "s" + seed + "-p";
         List<String> lines = new ArrayList<>(rows + 1);
         lines.add(Row.HEADER);
@@ -105,7 +106,7 @@ public record Generator(long seed, int rows, int accounts) {
         return new Draft(one, other, amount(random, MEDIAN_CENTS), false);
     }
 
-    /** The busiest first; their numbers say nothing of that. */
+    /** Returns the account names, the busiest first. The order is unrelated to their numbers. */
     private List<String> names(Random random) {
         List<String> names = new ArrayList<>(accounts);
         for (int i = 1; i <= accounts; i++) {
@@ -126,13 +127,13 @@ public record Generator(long seed, int rows, int accounts) {
     }
 
     private static int rank(Random random, double[] cumulated) {
-        double drawn = random.nextDouble() * cumulated[cumulated.length - 1];
-        int found = Arrays.binarySearch(cumulated, drawn);
+        double sample = random.nextDouble() * cumulated[cumulated.length - 1];
+        int found = Arrays.binarySearch(cumulated, sample);
         return found < 0 ? -found - 1 : found;
     }
 
     private static long amount(Random random, double median) {
-        double drawn = median * StrictMath.exp(SPREAD * random.nextGaussian());
-        return Math.max(1, Math.min(AMOUNT_MAX, (long) drawn));
+        double sample = median * StrictMath.exp(SPREAD * random.nextGaussian());
+        return Math.max(1, Math.min(AMOUNT_MAX, (long) sample));
     }
 }

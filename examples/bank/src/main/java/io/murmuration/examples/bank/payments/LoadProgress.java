@@ -14,15 +14,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which rows of a file were decided, and since when, kept next to the bank's state, so that a load that was broken off
- * goes on where it was. Bound to the contents of the file and to the group: another file, or another bank, begins anew.
- * What was under way when a load was broken off is not in it; the bank knows such rows by their ids, but not for longer
- * than a day.
+ * Records which rows of a file were decided and when the load began, in the bank's data directory, so that an
+ * interrupted load can resume. The record is tied to the file's contents and to the group: another file or another bank
+ * starts over. Rows that were in flight at the interruption are not recorded; the bank deduplicates them by id, but
+ * only guarantees that for a day.
  */
 public final class LoadProgress implements AutoCloseable {
     private static final String VERSION = "bank-load 1";
 
-    /** Stands before the time, in milliseconds, at which the first row was sent that may not have been decided. */
+    /** Precedes the time, in milliseconds, at which the first row that may be undecided was sent. */
     private static final String SINCE = "since ";
 
     /**
@@ -30,10 +30,10 @@ public final class LoadProgress implements AutoCloseable {
      */
     private static final String CSV_TAG = " csv";
 
-    /** Ends half a line, so that it is no number. */
+    /** Terminates a partial line, so that it does not parse as a number. */
     private static final String NO_NUMBER = "?";
 
-    /** For so long the bank knows a payment by its id. */
+    /** How long the bank remembers a payment id. */
     private static final Duration REMEMBERED = Duration.ofHours(24);
 
     private final BitSet decided;
@@ -42,7 +42,7 @@ public final class LoadProgress implements AutoCloseable {
     private final boolean outdated;
     private boolean broken;
 
-    /** {@code out} keeps nothing back. */
+    /** {@code out} must be unbuffered. */
     LoadProgress(BitSet decided, OutputStream out, boolean outdated) {
         this(decided, new BitSet(), out, outdated);
     }
@@ -54,16 +54,16 @@ public final class LoadProgress implements AutoCloseable {
         this.outdated = outdated;
     }
 
-    /** What a file says; {@code half} if it ends within a line. */
+    /** The contents of a progress file; {@code half} if it ends with a partial line. */
     private record Kept(BitSet decided, BitSet misread, Instant since, boolean half) {}
 
     /**
      * Opens the progress of a file in a group.
      *
-     * @param dir the state folder
+     * @param dir the data directory
      * @param file the file
      * @param groupId the group's id
-     * @return the progress, with what was decided before
+     * @return the progress, with the rows that were already decided
      * @throws IOException if it cannot be read or written
      */
     public static LoadProgress open(Path dir, PaymentFile file, String groupId) throws IOException {
@@ -75,7 +75,7 @@ public final class LoadProgress implements AutoCloseable {
         if (kept == null) {
             Files.writeString(path, header + "\n");
         }
-        // Another load of the file may be under way, and writes there too.
+        // Append, because another load of the same file may be writing too.
         OutputStream out = Files.newOutputStream(path, StandardOpenOption.APPEND);
         if (kept == null) {
             LoadProgress progress = new LoadProgress(new BitSet(), out, false);
@@ -97,7 +97,7 @@ public final class LoadProgress implements AutoCloseable {
         if (end < 0 || !text.substring(0, end).equals(header)) {
             return null;
         }
-        // After a crash, or on a full disk, what lies behind the last line end may be half a number.
+        // After a crash or on a full disk, the text after the last line break may be a partial number.
         String whole = text.substring(0, text.lastIndexOf('\n') + 1);
         BitSet decided = new BitSet();
         BitSet untagged = new BitSet();
@@ -117,7 +117,7 @@ public final class LoadProgress implements AutoCloseable {
     }
 
     /**
-     * Says that the load begins now: what was under way before is of no concern any more.
+     * Records that the load begins now, disregarding the payments that were in flight earlier.
      *
      * @throws IOException if it cannot be written
      */
@@ -127,9 +127,9 @@ public final class LoadProgress implements AutoCloseable {
 
     private synchronized void write(String line) throws IOException {
         if (broken) {
-            throw new IOException("How far the load is could not be written before, so nothing is written any more.");
+            throw new IOException("An earlier write to the progress file failed, so no more progress is recorded.");
         }
-        // If this fails, half a number may be there, of which the next line would make another one.
+        // A failed write may leave a partial number, which the next line would turn into a different one.
         broken = true;
         out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
         broken = false;
@@ -139,7 +139,7 @@ public final class LoadProgress implements AutoCloseable {
      * Whether a line was decided before this load began.
      *
      * @param line its number
-     * @return true if it can be left out
+     * @return true if it can be skipped
      */
     public boolean isDecided(long line) {
         return line <= Integer.MAX_VALUE && decided.get((int) line);
@@ -165,16 +165,16 @@ public final class LoadProgress implements AutoCloseable {
     }
 
     /**
-     * Whether rows are left, and the load began so long ago that the bank may have forgotten what was under way then.
+     * Whether rows remain and the load began so long ago that the bank may have forgotten the payments in flight.
      *
-     * @return true if going on may carry out rows twice
+     * @return true if resuming may execute rows twice
      */
     public boolean isOutdated() {
         return outdated;
     }
 
     /**
-     * Keeps that a row was decided.
+     * Records that a row was decided.
      *
      * @param line its number
      */

@@ -21,8 +21,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the payments of a file, many at a time. Each is asked for with its id as key until the bank has decided,
- * so none is carried out twice, whatever fails in between.
+ * Executes the payments of a file concurrently. Each is retried with its id as the idempotency key until the bank
+ * decides it, so none is executed twice, whatever fails in between.
  */
 public final class Loader {
     private final BankClient client;
@@ -31,11 +31,11 @@ public final class Loader {
     private volatile boolean stopped;
 
     /**
-     * A loader.
+     * Creates a loader.
      *
-     * @param client whom to ask
-     * @param inFlight how many payments are under way at a time
-     * @param deadline how long each payment is tried
+     * @param client the client that sends the payments
+     * @param inFlight the number of concurrent payments
+     * @param deadline how long each payment is retried
      */
     public Loader(BankClient client, int inFlight, Duration deadline) {
         this.client = client;
@@ -43,47 +43,47 @@ public final class Loader {
         this.deadline = deadline;
     }
 
-    /** What became of a payment. */
+    /** The outcome of a payment. */
     public enum Kind {
-        /** It was carried out. */
+        /** It was executed. */
         ACCEPTED,
-        /** The ledger said no. */
+        /** The ledger refused it. */
         REFUSED,
-        /** It surely had no effect: the deadline came, or its id was used for another payment. */
+        /** It had no effect: it timed out, or its id was used for another payment. */
         NOT_APPLIED,
-        /** Nobody knows, and the deadline came. */
+        /** It timed out, and may have taken effect. */
         UNKNOWN
     }
 
     /**
-     * What became of a row.
+     * The outcome of a row.
      *
      * @param row the row
-     * @param kind what became of it
-     * @param index where in the log it was decided; 0 if it is not known
-     * @param detail the code of the refusal, or why nothing is known
-     * @param body the JSON of the answer
+     * @param kind the kind of outcome
+     * @param index the log index at which it was decided; 0 if that is unknown
+     * @param detail the code of the refusal, or the error
+     * @param body the JSON of the response
      */
     public record Outcome(Row row, Kind kind, long index, String detail, JsonNode body) {}
 
-    /** Is told what happens, by several threads, one at a time. */
+    /** Receives the outcomes. It is called by several threads, one at a time. */
     public interface Listener {
         /**
-         * A row was decided, or given up.
+         * A row was decided, or timed out.
          *
-         * @param outcome what became of it
+         * @param outcome its outcome
          */
         void decided(Outcome outcome);
 
         /**
-         * A line is no payment.
+         * A line is not a valid payment.
          *
          * @param bad what is wrong
          */
         void bad(Row.Bad bad);
     }
 
-    /** Begins no more payments; those under way go on to their end. */
+    /** Starts no more payments; those in flight run to completion. */
     public void stop() {
         stopped = true;
     }
@@ -121,11 +121,11 @@ public final class Loader {
     }
 
     /**
-     * Carries out the payments of a file, in about the order of its lines.
+     * Executes the payments of a file, roughly in the order of its lines.
      *
      * @param file the file
-     * @param skip which lines to leave out, since they were decided before
-     * @param listener is told what becomes of each line
+     * @param skip the lines to skip because they were already decided
+     * @param listener receives the outcome of each line
      * @throws IOException if the file cannot be read
      * @throws InterruptedException if the thread is interrupted
      */
@@ -172,10 +172,10 @@ public final class Loader {
     }
 
     /**
-     * Carries out one payment.
+     * Executes one payment.
      *
      * @param row the payment
-     * @return what became of it
+     * @return its outcome
      * @throws InterruptedException if the thread is interrupted
      */
     public Outcome carryOut(Row row) throws InterruptedException {
@@ -227,7 +227,7 @@ public final class Loader {
             if (e.getCause() instanceof UncheckedIOException io) {
                 throw io;
             }
-            throw new IllegalStateException("A payment could not be asked for.", e.getCause());
+            throw new IllegalStateException("A payment could not be sent.", e.getCause());
         } finally {
             workers.shutdownNow();
         }

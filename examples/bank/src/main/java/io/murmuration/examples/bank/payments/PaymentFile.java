@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
  * A CSV file of payments. Columns are mapped by the names in the header, or are {@code id,from,to,amount} if there is
  * none. The file is read as a stream; only the accounts that it names are held in memory.
  *
- * @param path where it is
+ * @param path the file's path
  * @param sha256 the hash of its contents
- * @param rows how many payments are in it
- * @param bad how many lines are none
+ * @param rows the number of valid payments
+ * @param bad the number of invalid rows
  * @param accounts the accounts that its payments name
  */
 public record PaymentFile(Path path, String sha256, long rows, long bad, SortedSet<String> accounts) {
     /**
-     * Looks through a file.
+     * Scans a file.
      *
-     * @param path where it is
-     * @return what is in it
+     * @param path the file's path
+     * @return a summary of its contents
      * @throws PaymentFileException if its header is ambiguous
      * @throws IOException if it cannot be read
      */
@@ -64,14 +64,14 @@ public record PaymentFile(Path path, String sha256, long rows, long bad, SortedS
             digest.transferTo(OutputStream.nullOutputStream());
             return HexFormat.of().formatHex(digest.getMessageDigest().digest());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java has SHA-256.", e);
+            throw new IllegalStateException("SHA-256 is unavailable, although every JVM must provide it.", e);
         }
     }
 
     /**
-     * Begins to read the payments.
+     * Opens the payments for reading.
      *
-     * @return a reader, to be closed
+     * @return a reader, which must be closed
      * @throws PaymentFileException if the header is ambiguous
      * @throws IOException if the file cannot be read
      */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * One payment of a file: without {@code from} a deposit, without {@code to} a withdrawal, with both a transfer.
  *
  * @param line its line in the file, the first being 1
- * @param id what it is known by; its {@code Idempotency-Key}
+ * @param id its {@code Idempotency-Key}
  * @param from the account that pays, or null
  * @param to the account that is paid, or null
  * @param amount in cents; positive
@@ -24,7 +24,7 @@ public record Row(
 
     private static final Pattern AMOUNT = Pattern.compile("[0-9]{1,19}");
 
-    /** What a line of a file says. */
+    /** The result of parsing a line. */
     public sealed interface Parsed permits Good, Bad {}
 
     /**
@@ -35,7 +35,7 @@ public record Row(
     public record Good(Row row) implements Parsed {}
 
     /**
-     * A line that is none.
+     * A line that is not a valid payment.
      *
      * @param line its number
      * @param why what is wrong with it
@@ -80,7 +80,7 @@ public record Row(
                 : new Bad(line, "the amount must be a positive whole number of cents, in digits only: " + shown(cents));
     }
 
-    /** The amount, or 0 if it is none. */
+    /** Returns the amount, or 0 if it is invalid. */
     private static long amount(String text) {
         if (!AMOUNT.matcher(text).matches()) {
             return 0;

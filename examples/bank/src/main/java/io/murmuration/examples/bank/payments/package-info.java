@@ -1,4 +1,4 @@
-/** Files of payments: how they are read, how the shipped one was made, and how they are carried out over HTTP. */
+/** Reads and generates files of payments, and executes them over HTTP. */
 @NullMarked
 package io.murmuration.examples.bank.payments;
 

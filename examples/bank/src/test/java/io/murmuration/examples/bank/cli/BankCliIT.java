@@ -86,7 +86,7 @@ class BankCliIT {
                 .contains("line 6: the amount must be a positive whole number");
         assertThat(out.toString()).contains("Accepted 3, refused 0, bad 2");
         assertThat(run("load", file.toString())).isEqualTo(Exit.REJECTED);
-        assertThat(err.toString()).contains("Going on: 3 rows were decided before");
+        assertThat(err.toString()).contains("Resuming: 3 rows were already completed");
         assertThat(answer("balance", "alice").get("balance").asLong()).isEqualTo(370);
         assertThat(answer("total").get("total").asLong()).isEqualTo(450);
     }
@@ -95,7 +95,7 @@ class BankCliIT {
         assertThat(run("kill", "n1")).isZero();
         assertThat(answer("balance", "alice").get("balance").asLong()).isEqualTo(370);
         assertThat(run("status")).isZero();
-        assertThat(out.toString()).contains("does not run").contains("leader");
+        assertThat(out.toString()).contains("is not running").contains("leader");
         assertThat(run("restart", "n1")).isZero();
         // Before it answers, n3 alone is no majority once n2 is paused.
         await().atMost(UP_WITHIN).until(() -> answer("status").size() == NODES);
@@ -164,7 +164,7 @@ class BankCliIT {
 
     private void up() throws IOException {
         Path log = launch(List.of(), List.of("up", "--nodes", Integer.toString(NODES), "--dir", dir.toString()));
-        await().atMost(UP_WITHIN).until(() -> read(log).contains("leads.") || !launcher.isAlive());
+        await().atMost(UP_WITHIN).until(() -> read(log).contains("is the leader.") || !launcher.isAlive());
         assertThat(launcher.isAlive()).as(read(log)).isTrue();
     }
 

@@ -22,14 +22,14 @@ class BankMainTest {
             delimiter = '|',
             value = {
                 "nonsense | nonsense",
-                "'' | Name a command",
+                "'' | Specify a command",
                 "deposit a | CENTS",
                 "deposit a ten | ten",
                 "deposit a 0 | positive",
                 "deposit a -5 | positive",
                 "deposit a 1.5 | 1.5",
                 "open a/b | account id",
-                "transfer a a 1 | another account",
+                "transfer a a 1 | must differ",
                 "total --timeout soon | 500ms",
                 "total --url nowhere | http://127.0.0.1:8081",
                 "up --nodes 0 | --nodes",
@@ -70,7 +70,7 @@ class BankMainTest {
     void noBankInTheFolderIsAClearError(@TempDir Path dir) {
         assertThat(run("kill", "n1", "--dir", dir.toString())).isEqualTo(Exit.REJECTED);
         assertThat(run("restart", "n1", "--dir", dir.toString())).isEqualTo(Exit.REJECTED);
-        assertThat(err.toString()).contains("No bank runs in").contains("bank up");
+        assertThat(err.toString()).contains("No bank is running in").contains("bank up");
     }
 
     @Test
@@ -87,7 +87,7 @@ class BankMainTest {
         }
 
         assertThat(run("deposit", "a", "1", "--url", url, "--timeout", "300ms")).isEqualTo(Exit.REJECTED);
-        assertThat(err.toString()).contains("Surely without effect");
+        assertThat(err.toString()).contains("had no effect");
     }
 
     private int run(String... arguments) {

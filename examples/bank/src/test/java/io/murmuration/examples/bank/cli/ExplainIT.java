@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ExplainIT {
     private static final Duration WITHIN = Duration.ofSeconds(60);
     private static final String DOES_NOT_ANSWER =
-            "This node does not answer: start it, or look whether its port can be reached\\.";
+            "This node does not respond: start it, or check that its port is reachable\\.";
 
     @TempDir
     private Path dir;
@@ -58,8 +58,9 @@ class ExplainIT {
             assertThat(health(fleet.node(stays), "ready")).isEqualTo(200);
 
             assertThat(fleet.reference(frozen).pause()).isTrue();
-            String silent = frozen + " has not answered for \\d+\\.\\d s and is known to hold the log up to [\\d,]+ of"
-                    + " [\\d,]+\\. See that it runs with this group and can be reached from here\\.";
+            String silent = frozen + " has not responded for \\d+\\.\\d s and is known to have the log up to index"
+                    + " [\\d,]+ of [\\d,]+\\. Check that it is running, has started this group and is reachable from"
+                    + " this node\\.";
             awaitSaid(Map.of(leader, silent, frozen, DOES_NOT_ANSWER, stays, well.get(stays)));
             JsonNode finding = asked(fleet, leader).path("findings").path(0);
             assertThat(finding.path("kind").asText()).isEqualTo("MEMBER_BEHIND");
@@ -75,7 +76,7 @@ class ExplainIT {
             awaitSaid(Map.of(leader, DOES_NOT_ANSWER, frozen, DOES_NOT_ANSWER, stays, why));
             JsonNode alone = asked(fleet, stays);
             assertThat(alone.path("well").asBoolean()).isFalse();
-            assertThat(alone.path("summary").asText()).startsWith("Nobody is known to lead term ");
+            assertThat(alone.path("summary").asText()).startsWith("No leader is known in term ");
             assertThat(alone.path("findings").path(0).path("kind").asText()).isEqualTo("NO_LEADER");
             assertThat(health(fleet.node(stays), "ready"))
                     .as("it knows no leader")
@@ -88,8 +89,8 @@ class ExplainIT {
     }
 
     private static String well(String node, String leader) {
-        return "All that " + node + " knows of is well: " + leader + " leads term \\d+; the log of " + node
-                + " ends at [\\d,]+, is committed up to [\\d,]+ and applied up to [\\d,]+\\.";
+        return "Node " + node + " found no problems: " + leader + " is the leader in term \\d+; the log of " + node
+                + " ends at index [\\d,]+, is committed up to [\\d,]+ and applied up to [\\d,]+\\.";
     }
 
     /** What the command prints: exactly one line of each node. */

@@ -62,7 +62,7 @@ class LoadCommandTest {
         assertThat(load()).isEqualTo(Exit.REJECTED);
 
         assertThat(payments).hasValue(4);
-        assertThat(out.toString()).contains("refused 0, bad 0, not carried out 2,");
+        assertThat(out.toString()).contains("refused 0, bad 0, not applied 2,");
         assertThat(err.toString()).contains("line 2: the id p2 was used for another payment");
     }
 
@@ -74,7 +74,7 @@ class LoadCommandTest {
         assertThat(load()).isZero();
 
         assertThat(payments).hasValue(2);
-        assertThat(out.toString()).contains("refused 2, bad 0, not carried out 0,");
+        assertThat(out.toString()).contains("refused 2, bad 0, not applied 0,");
     }
 
     @Test
@@ -112,7 +112,7 @@ class LoadCommandTest {
         assertThat(load("--in-flight", "2", "--timeout", "1s")).isEqualTo(Exit.UNKNOWN);
 
         assertThat(keys).containsExactlyInAnyOrder("p1", "p2");
-        assertThat(err.toString()).contains("Run it again soon");
+        assertThat(err.toString()).contains("Run the load again soon");
         refusal = "";
         assertThat(load()).isZero();
         assertThat(keys).hasSize(6);
@@ -173,7 +173,7 @@ class LoadCommandTest {
         assertThat(keys).containsExactly("p2");
         assertThat(payments).hasValue(1);
         assertThat(err.toString()).contains("line 2: an earlier release sent").doesNotContain("line 3");
-        assertThat(out.toString()).contains("Accepted 1, refused 0, bad 0, not carried out 1,");
+        assertThat(out.toString()).contains("Accepted 1, refused 0, bad 0, not applied 1,");
     }
 
     /** Spells out the stored name and format, so that a change to either fails these tests. */

@@ -15,7 +15,7 @@ class DemoTest {
         assertThatCode(() -> Demo.requireUnderWay(99, 100)).doesNotThrowAnyException();
         assertThatThrownBy(() -> Demo.requireUnderWay(100, 100))
                 .isInstanceOf(FleetException.class)
-                .hasMessageContaining("over before the fault");
+                .hasMessageContaining("finished before the fault");
     }
 
     @Test
@@ -35,8 +35,8 @@ class DemoTest {
         assertThat(LostDisk.refusal("n3", view("waiting", 0, "The group is not founded yet.")))
                 .singleElement()
                 .asString()
-                .contains("does not say");
-        assertThat(LostDisk.refusal("n3", null)).containsExactly("n3 does not answer.");
+                .contains("does not report");
+        assertThat(LostDisk.refusal("n3", null)).containsExactly("n3 does not respond.");
     }
 
     private static NodeView view(String role, long term, String why) {

@@ -101,7 +101,7 @@ class LostDiskIT {
                     .untilAsserted(() -> assertThat(one.send(Call.get("/accounts/alice"), Duration.ofSeconds(1)))
                             .isInstanceOfSatisfying(
                                     Reply.NotApplied.class,
-                                    refused -> assertThat(refused.why()).contains("said 503", "lost or replaced")));
+                                    refused -> assertThat(refused.why()).contains("returned 503", "lost or replaced")));
         }
     }
 }

@@ -170,7 +170,7 @@ class BankHttpTest {
         JsonNode again =
                 problem(post("/accounts/a/deposits", "{'amount':1}", "Idempotency-Key", "k"), 404, "no-such-account");
 
-        assertThat(again.get("detail").asText()).contains("was not open", "then ask with a new Idempotency-Key");
+        assertThat(again.get("detail").asText()).contains("was not open", "then retry with a new Idempotency-Key");
     }
 
     @Test

@@ -109,7 +109,8 @@ class LoadProgressTest {
 
         try (LoadProgress progress = new LoadProgress(new BitSet(), fullForAMoment, false)) {
             assertThatThrownBy(() -> progress.decided(123)).hasMessageContaining("No space left");
-            assertThatThrownBy(() -> progress.decided(456)).hasMessageContaining("could not be written before");
+            assertThatThrownBy(() -> progress.decided(456))
+                    .hasMessageContaining("earlier write to the progress file" + " failed");
         }
 
         assertThat(disk.toString(StandardCharsets.UTF_8)).isEqualTo("12");
