@@ -419,7 +419,7 @@ components:
       properties:
         type:
           type: string
-          description: urn:murmuration:bank: and the code.
+          description: The prefix "urn:murmuration:bank:" followed by the code.
         title:
           type: string
         status:
