@@ -12,17 +12,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One candidacy: first for pre-votes, or for votes. Mutable. Nothing is asked of others before Log has answered the
- * fence (F3), and the members in that answer are the ones who count. Each voter, in one life of its disk, counts once.
+ * Counts the pre-votes or votes of one campaign. No request is sent before Log has answered the fence (F3), and the
+ * configuration in that answer decides which votes count. Each voter incarnation counts once. Not thread-safe.
  */
 final class Campaign {
     private final Role role;
     private final boolean transfer;
     private final long attempt;
-    /** When a candidate has begun to write its own vote. */
+    /** When a candidate started to persist its own vote. */
     private final long begunAt;
 
-    /** The candidacy before it, in the same term: a vote that waited for a slow disk counts still. */
+    /** The previous campaign in the same term, so that a vote delayed by a slow disk still counts. */
     private final @Nullable Campaign earlier;
 
     private final TreeSet<Peer> granted = new TreeSet<>();
@@ -38,7 +38,7 @@ final class Campaign {
         this.earlier = earlier;
     }
 
-    /** {@code before} is what this node has begun in the same term. */
+    /** {@code before} is this node's previous campaign in the same term, if any. */
     static Campaign forPreVotes(long attempt, @Nullable Campaign before) {
         return new Campaign(Role.PRE_CANDIDATE, false, attempt, 0, before == null ? null : before.as(Role.CANDIDATE));
     }
@@ -51,20 +51,20 @@ final class Campaign {
         return role;
     }
 
-    /** Which candidacy an answer to this role is for; null if there is none. */
+    /** The campaign that a reply to this role belongs to, or null. */
     @Nullable
     Campaign as(Role asked) {
         return role == asked ? this : earlier;
     }
 
-    /** Whether this fence was asked for this candidacy, not for an earlier one. */
+    /** Whether the answered fence belongs to this campaign, not to an earlier one. */
     boolean waitsFor(long answered) {
         return !asked && attempt == answered;
     }
 
     /**
-     * Log has told its position: "To begin an election, a follower ... votes for itself and issues RequestVote RPCs"
-     * (§5.2).
+     * Sends the requests once Log has reported its position: "To begin an election, a follower ... votes for itself and
+     * issues RequestVote RPCs" (§5.2).
      */
     void ask(ElectionState state, EntryId ownLast, Members counting, long now) {
         asked = true;
@@ -84,7 +84,7 @@ final class Campaign {
                                 : new PreVote(state.term() + 1, last)));
     }
 
-    /** Asks whoever has not agreed a second time for a pre-vote, with the position of the first time. */
+    /** Resends the pre-vote request, with the original log position, to the voters that have not granted it. */
     void askAgain(ElectionState state) {
         if (asked) {
             others(state.self).stream()
@@ -93,7 +93,9 @@ final class Campaign {
         }
     }
 
-    /** By name, each once: of two incarnations whichever is there answers, and it counts if it votes. */
+    /**
+     * The other voters, one per node name. Of two incarnations, the running one answers, and counts if it is a voter.
+     */
     private List<Peer> others(Peer self) {
         TreeMap<String, Peer> named = new TreeMap<>();
         members.everyone().filter(members::votes).forEach(peer -> named.put(peer.node(), peer));
@@ -102,11 +104,11 @@ final class Campaign {
     }
 
     /**
-     * Two that stand at one moment would get each other's pre-vote, vote each for itself, and wait for another time-out
-     * (§5.2: "split vote"). So one of them gives up: whose log ends earlier, or else whose name is the later one. Its
-     * timer goes on, in case that the other one fails.
+     * Breaks the tie between two simultaneous pre-candidates. They would grant each other's pre-vote, vote for
+     * themselves and wait for another timeout (§5.2: "split vote"). The one whose log ends earlier gives up, or with
+     * equal logs the one whose name sorts later. Its timer keeps running in case the other fails.
      *
-     * @param other who asked for this node's pre-vote and got it
+     * @param other the pre-vote request that this node has granted
      * @param ownLast the last entry of this node's log
      */
     boolean yieldsTo(FencePurpose.PreVoteOf other, EntryId ownLast, ElectionState state) {
@@ -115,7 +117,7 @@ final class Campaign {
         return role == Role.PRE_CANDIDATE && !first && state.members.votes(other.asker());
     }
 
-    /** Somebody agreed, in answer to this candidacy's role and term. */
+    /** Records a grant that matches this campaign's role and term. */
     void granted(Peer from) {
         if (asked && members.votes(from)) {
             granted.add(from);

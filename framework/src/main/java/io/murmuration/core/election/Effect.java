@@ -7,20 +7,20 @@ import io.murmuration.core.model.HandOverStep;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link Election} decided, to be performed by its shell in the order given. */
+/** An action that {@link Election} has decided. Its shell performs the effects in the order given. */
 public sealed interface Effect {
     /**
-     * Hands this effect to the method that performs it.
+     * Dispatches this effect to the matching method of the port.
      *
-     * @param port who performs it
+     * @param port performs the effect
      */
     void to(Port port);
 
     /**
-     * Say something to another node's Election. It may be lost.
+     * Send a message to another node's Election. It may be lost.
      *
      * @param node the node's name
-     * @param message what to say
+     * @param message the message
      */
     record Send(String node, ElectionRpc message) implements Effect {
         @Override
@@ -30,10 +30,10 @@ public sealed interface Effect {
     }
 
     /**
-     * Answer a read: to the Gateway of the node that asked. It may be lost.
+     * Answer a read to the Gateway that requested it. The answer may be lost.
      *
-     * @param node the node's name, perhaps this one
-     * @param message what to say
+     * @param node the Gateway's node, which may be this one
+     * @param message the answer
      */
     record Answer(String node, ClientRpc message) implements Effect {
         @Override
@@ -43,9 +43,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Make the ballot durable, then call {@link Election#written}.
+     * Persist the term and vote, then call {@link Election#written}.
      *
-     * @param sequence the Election's count of its writes
+     * @param sequence the sequence number of this write
      * @param ballot term and vote
      */
     record Persist(long sequence, Ballot ballot) implements Effect {
@@ -59,7 +59,7 @@ public sealed interface Effect {
      * Ask Log to acknowledge nothing below this term, then call {@link Election#fenced} with its answer (F3).
      *
      * @param term a durable term
-     * @param attempt the Election's count of fences
+     * @param attempt the sequence number of this fence request
      */
     record Fence(long term, long attempt) implements Effect {
         @Override
@@ -81,7 +81,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Tell Log who leads.
+     * Tell Log which node leads.
      *
      * @param term the term
      * @param leader the node that leads it
@@ -106,7 +106,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Tell this node's Gateway who leads as far as this node knows.
+     * Tell this node's Gateway the last known leader.
      *
      * @param term the term
      * @param leader the node that leads it, or null if none is known
@@ -118,7 +118,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Ask this node's Log for a pulse, then call {@link Election#logPulse} with its answer. */
+    /** Send a health probe to this node's Log, then call {@link Election#logPulse} with its answer. */
     record AskLogPulse() implements Effect {
         @Override
         public void to(Port port) {
@@ -126,7 +126,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Ask this node's Machine for a pulse, then call {@link Election#machinePulse} with its answer. */
+    /** Send a health probe to this node's Machine, then call {@link Election#machinePulse} with its answer. */
     record AskMachinePulse() implements Effect {
         @Override
         public void to(Port port) {
@@ -134,7 +134,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Call {@link Election#drained} when all that now waits in the mailbox has been seen. */
+    /** Call {@link Election#drained} after handling all messages that are now in the mailbox. */
     record Drain() implements Effect {
         @Override
         public void to(Port port) {
@@ -143,11 +143,11 @@ public sealed interface Effect {
     }
 
     /**
-     * Role or term changed: for the log that operators read.
+     * Log a change of role or term.
      *
-     * @param role the role from now on
-     * @param term the term from now on
-     * @param why the reason, in words
+     * @param role the new role
+     * @param term the new term
+     * @param why the reason, for operators
      */
     record Became(Role role, long term, String why) implements Effect {
         @Override
@@ -157,10 +157,10 @@ public sealed interface Effect {
     }
 
     /**
-     * Leadership is to be handed over: for the own Log.
+     * Send a step of a leadership transfer to this node's Log.
      *
      * @param term the term that this node leads
-     * @param step what Election has to say
+     * @param step the step
      */
     record HandOver(long term, HandOverStep step) implements Effect {
         @Override
@@ -169,7 +169,7 @@ public sealed interface Effect {
         }
     }
 
-    /** This node is being stopped, and need not wait any longer: it does not lead, or nobody can take over. */
+    /** Shutdown need not wait any longer: this node does not lead, or no successor is available. */
     record Relieved() implements Effect {
         @Override
         public void to(Port port) {
@@ -178,9 +178,9 @@ public sealed interface Effect {
     }
 
     /**
-     * From now on this group dozes: {@link Election#silent} is to be called as soon as one of these nodes falls silent.
+     * The group has become quiescent. Call {@link Election#silent} as soon as one of these nodes falls silent.
      *
-     * @param nodes the nodes; empty if the group is awake again
+     * @param nodes the nodes to monitor; empty if the group is active again
      */
     record Doze(List<String> nodes) implements Effect {
         /** Copies the list. */
@@ -195,9 +195,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Something that an operator can act on.
+     * Log a warning that an operator can act on.
      *
-     * @param what full sentences
+     * @param what the warning, in full sentences
      */
     record Warn(String what) implements Effect {
         @Override
@@ -227,8 +227,8 @@ public sealed interface Effect {
         /**
          * Performs {@link Persist}.
          *
-         * @param sequence which write
-         * @param ballot what to write
+         * @param sequence the sequence number of the write
+         * @param ballot the term and vote
          */
         void persist(long sequence, Ballot ballot);
 
@@ -236,7 +236,7 @@ public sealed interface Effect {
          * Performs {@link Fence}.
          *
          * @param term the term
-         * @param attempt which fence
+         * @param attempt the sequence number of the fence request
          */
         void fence(long term, long attempt);
 
@@ -292,7 +292,7 @@ public sealed interface Effect {
          * Performs {@link HandOver}.
          *
          * @param term the term
-         * @param step what to say
+         * @param step the step of the transfer
          */
         void handOver(long term, HandOverStep step);
 
@@ -309,7 +309,7 @@ public sealed interface Effect {
         /**
          * Performs {@link Warn}.
          *
-         * @param what the sentences
+         * @param what the warning
          */
         void warn(String what);
     }

@@ -12,23 +12,25 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * One node's part in elections: mutable, for one thread. Owns term and vote, and knows who leads (§5.2, §5.4.1, thesis
- * 6.2, 6.4 and 9.6).
+ * Runs leader election for one replica: owns the term and vote, and tracks the leader (§5.2, §5.4.1, thesis 6.2, 6.4
+ * and 9.6). Not thread-safe.
  *
- * <p>Each method takes one message and returns what to do, in order. A term is adopted before a role is looked at: "If
- * RPC request or response contains term T &gt; currentTerm: set currentTerm = T, convert to follower" (figure 2),
- * except from a {@code PreVote}, and from a {@code RequestVote} that stickiness or the grace after a restart refuses.
+ * <p>Each method handles one message and returns the effects to perform, in order. A higher term is adopted before the
+ * role is considered: "If RPC request or response contains term T &gt; currentTerm: set currentTerm = T, convert to
+ * follower" (figure 2). The exceptions are a {@code PreVote}, and a {@code RequestVote} that is refused because of
+ * leader stickiness or the grace period after a restart.
  *
- * <p>The ballot in memory changes when it is decided. What comes while it is being written, or while Log has not
- * answered the fence, is judged against that ballot, never against an older one, and then:
+ * <p>The term and vote change in memory as soon as they are decided. A message that arrives while they are being
+ * persisted, or before Log has answered the fence, is evaluated against the new values, never against older ones:
  *
  * <ul>
- *   <li>a request for a vote or pre-vote waits for a fence of its own, behind the write; the newest of an asker
- *       replaces its older ones; if a higher term is adopted meanwhile, it is judged anew as if it had just come;
- *   <li>an answer that tells a term waits until that term is durable, a granted vote until the vote is;
- *   <li>a heartbeat of the new term counts at once (its sender leads, the timer starts anew); Log and Gateway hear of
- *       the leader, and the newest heartbeat is answered, when the fence stands at that term;
- *   <li>the election timer may fire: its candidacy waits like a request, and it is not doubled while it waits.
+ *   <li>A vote or pre-vote request waits for its own fence, which follows the write. A newer request replaces older
+ *       ones from the same sender. If a higher term is adopted meanwhile, the request is evaluated again as if it had
+ *       just arrived.
+ *   <li>A reply that carries a term waits until that term is durable, and a granted vote until the vote is.
+ *   <li>A heartbeat of the new term counts immediately: its sender is the leader, and the timer restarts. Log and
+ *       Gateway learn of the leader, and the newest heartbeat is answered, once the fence has reached that term.
+ *   <li>The election timer may fire. Its campaign waits like a request, and no second one starts while it waits.
  * </ul>
  */
 public final class Election {
@@ -37,12 +39,12 @@ public final class Election {
     private boolean draining;
 
     /**
-     * An Election that knows what its journal says.
+     * Creates an Election from the term and vote in the journal.
      *
-     * @param self this node in this life of its disk
-     * @param settings time-out, priority and leases
-     * @param recovered the ballot in the journal, which is durable
-     * @param random draws the timers
+     * @param self this node and its incarnation
+     * @param settings timeout, priority and leases
+     * @param recovered the durable term and vote
+     * @param random randomizes the election timeouts
      */
     public Election(Peer self, ElectionSettings settings, Ballot recovered, RandomGenerator random) {
         this.state = new ElectionState(self, settings, recovered, random);
@@ -50,10 +52,10 @@ public final class Election {
     }
 
     /**
-     * The first call of all: asks for the fence that opens Log (F4).
+     * Requests the fence that opens Log (F4). Must be the first call.
      *
      * @param now nanoseconds on a monotonic clock
-     * @return what to do
+     * @return the effects
      */
     public List<Effect> start(long now) {
         roles.start(now);
@@ -61,12 +63,12 @@ public final class Election {
     }
 
     /**
-     * Another node's Election said something.
+     * Handles a message from another node's Election.
      *
-     * @param from who
-     * @param message what
-     * @param now nanoseconds
-     * @return what to do
+     * @param from the sender
+     * @param message the message
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> received(Peer from, ElectionRpc message, long now) {
         roles.received(from, message, now);
@@ -74,11 +76,11 @@ public final class Election {
     }
 
     /**
-     * The Store has made a ballot durable.
+     * The Store has made a term and vote durable.
      *
-     * @param sequence the write of {@link Effect.Persist}; all before it are durable too
-     * @param now nanoseconds
-     * @return what to do
+     * @param sequence the sequence number from {@link Effect.Persist}; all earlier writes are durable too
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> written(long sequence, long now) {
         state.written(sequence, now);
@@ -92,12 +94,12 @@ public final class Election {
      * Log has answered a fence.
      *
      * @param term Log's fence
-     * @param attempt the fence that was asked for
-     * @param last the end of Log in memory
-     * @param members the members in force
-     * @param mayStand whether this node may stand for election
-     * @param now nanoseconds
-     * @return what to do
+     * @param attempt the sequence number from {@link Effect.Fence}
+     * @param last the last entry of the log in memory
+     * @param members the current configuration
+     * @param mayStand whether this node may campaign
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> fenced(long term, long attempt, EntryId last, Members members, boolean mayStand, long now) {
         roles.fenced(term, attempt, last, members, mayStand, now);
@@ -105,11 +107,11 @@ public final class Election {
     }
 
     /**
-     * Log was sent a message of a higher term.
+     * Log has received a message with a higher term.
      *
      * @param term that term
-     * @param now nanoseconds
-     * @return what to do
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> termSeen(long term, long now) {
         roles.adoptIfHigher(term, now, "this node's Log");
@@ -117,12 +119,12 @@ public final class Election {
     }
 
     /**
-     * Log was sent entries by a leader: as good as a heartbeat.
+     * Log has received entries from a leader, which counts as a heartbeat.
      *
      * @param term the leader's term
      * @param leader the node that leads
-     * @param now nanoseconds
-     * @return what to do
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> leaderHeard(long term, String leader, long now) {
         roles.leaderHeard(term, leader, now);
@@ -130,12 +132,12 @@ public final class Election {
     }
 
     /**
-     * Other members are in force in Log, or this node's removal is committed.
+     * The configuration in Log has changed, or this node's removal is committed.
      *
      * @param members the members
-     * @param mayStand whether this node may stand for election: it votes, or did by the members that are committed
-     * @param now nanoseconds
-     * @return what to do
+     * @param mayStand whether this node may campaign: it is a voter in the current or the committed configuration
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> membersChanged(Members members, boolean mayStand, long now) {
         roles.changeMembers(members, mayStand, now);
@@ -143,11 +145,11 @@ public final class Election {
     }
 
     /**
-     * Log has stopped leading for a reason of its own.
+     * Log has stepped down on its own.
      *
      * @param term the term that it led
-     * @param now nanoseconds
-     * @return what to do
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> steppedDown(long term, long now) {
         roles.steppedDown(term, now);
@@ -155,15 +157,16 @@ public final class Election {
     }
 
     /**
-     * A read waits for the proof that this node still leads (thesis 6.4). Refused unless it leads exactly this term.
+     * Confirms for a read that this node still leads (thesis 6.4). The read is refused unless this node leads exactly
+     * this term.
      *
-     * @param asker the node of the Gateway that asked
-     * @param life that Gateway's life
-     * @param id that Gateway's number of the reads
-     * @param index Log's commit index when the read came
+     * @param asker the node of the requesting Gateway
+     * @param life that Gateway's instance id
+     * @param id that Gateway's id for the batch of reads
+     * @param index Log's commit index when the read arrived
      * @param term the term that Log led then
-     * @param now nanoseconds
-     * @return what to do
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> confirmRead(String asker, UUID life, long id, long index, long term, long now) {
         roles.confirmRead(asker, life, id, index, term, now);
@@ -171,14 +174,14 @@ public final class Election {
     }
 
     /**
-     * This node's Log answers a pulse, or says unasked that a group which dozes is asked for something.
+     * Log answers a health probe, or reports unprompted that a quiescent group has received a request.
      *
      * @param last the end of the log
      * @param commit the commit index
      * @param durable the index up to which the log is on disk
-     * @param written the number of the last write that the Store has answered, whatever it was for
-     * @param now nanoseconds
-     * @return what to do
+     * @param written the sequence number of the last write of any kind that the Store has acknowledged
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> logPulse(EntryId last, long commit, long durable, long written, long now) {
         state.stalls.logAnswered(last, commit, durable, written, now);
@@ -187,11 +190,11 @@ public final class Election {
     }
 
     /**
-     * This node's Machine answers a pulse.
+     * Machine answers a health probe.
      *
      * @param applied the last applied index
-     * @param now nanoseconds
-     * @return what to do
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> machinePulse(long applied, long now) {
         state.stalls.machineAnswered(applied, now);
@@ -200,12 +203,12 @@ public final class Election {
     }
 
     /**
-     * This node's Log has a part in handing leadership over (thesis 3.10).
+     * Handles Log's step in a leadership transfer (thesis 3.10).
      *
      * @param term the term that it leads
-     * @param step what it has to say
-     * @param now nanoseconds
-     * @return what to do
+     * @param step the step
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> handOver(long term, HandOverStep step, long now) {
         roles.handOver(term, step, now);
@@ -223,10 +226,11 @@ public final class Election {
     }
 
     /**
-     * This node is being stopped: if it leads, somebody else is to. It votes, but stands for election no more.
+     * Begins a graceful shutdown. A leader transfers leadership. This node still votes, but no longer campaigns.
      *
-     * @param now nanoseconds
-     * @return what to do; {@link Effect.Relieved} comes, now or later, when it does not lead, or nobody can take over
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects; {@link Effect.Relieved} follows, now or later, once this node does not lead or finds no
+     *     successor
      */
     public List<Effect> retire(long now) {
         roles.retire(now);
@@ -234,12 +238,12 @@ public final class Election {
     }
 
     /**
-     * Another node, on which a group that dozes relies, has fallen silent, or no longer has the group.
+     * A node that this quiescent group relies on has fallen silent, or no longer hosts the group.
      *
      * @param node its name
      * @param since when it was last heard, in nanoseconds
-     * @param now nanoseconds
-     * @return what to do
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> silent(String node, long since, long now) {
         roles.silent(node, since, now);
@@ -247,13 +251,13 @@ public final class Election {
     }
 
     /**
-     * The process of another node is gone: its connection was closed, and nobody takes another one there. Said again
-     * and again while that is so, since a late heartbeat of that process makes a follower forget it. Of no effect on a
-     * leader, on a follower of somebody else, and with leases. It need not be true: nothing but waiting depends on it.
+     * Hints that another node's process is down: its connection was closed, and new ones are refused. The hint is
+     * repeated, because a late heartbeat from that process makes a follower forget it. It has no effect on a leader, on
+     * a follower of a different leader, or with leases. A false hint is safe: it affects only timing.
      *
      * @param node its name
-     * @param now nanoseconds
-     * @return what to do
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> gone(String node, long now) {
         roles.gone(node, now);
@@ -261,10 +265,10 @@ public final class Election {
     }
 
     /**
-     * The moment of {@link #wakeAt} has come, perhaps long ago.
+     * Handles the timers that are due. The time of {@link #wakeAt} may have passed long ago.
      *
-     * @param now nanoseconds
-     * @return what to do
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      * @throws IllegalStateException if Store or Log has not answered for 60 s
      */
     public List<Effect> wake(long now) {
@@ -273,10 +277,10 @@ public final class Election {
     }
 
     /**
-     * All that was in the mailbox at {@link Effect.Drain} has been seen.
+     * All messages that were in the mailbox at {@link Effect.Drain} have been handled.
      *
-     * @param now nanoseconds
-     * @return what to do
+     * @param now the monotonic clock in nanoseconds
+     * @return the effects
      */
     public List<Effect> drained(long now) {
         draining = false;
@@ -291,11 +295,11 @@ public final class Election {
      */
     public long wakeAt() {
         long deadline = draining ? Deadline.NEVER : roles.deadline();
-        return Deadline.earlier(Deadline.earlier(roles.beatAt(), deadline), patience());
+        return Deadline.earlier(Deadline.earlier(roles.beatAt(), deadline), timeoutAt());
     }
 
     /**
-     * The other nodes of which {@link #gone} is to be told. They change with the members only.
+     * The other nodes for which {@link #gone} should be called. They change only with the configuration.
      *
      * @return their names; empty with leases
      */
@@ -304,9 +308,9 @@ public final class Election {
     }
 
     /**
-     * How it looks from here.
+     * Returns this node's view of the election.
      *
-     * @param now nanoseconds
+     * @param now the monotonic clock in nanoseconds
      * @return role, term, leader, and why there is none
      */
     public View view(long now) {
@@ -315,9 +319,9 @@ public final class Election {
 
     private void tick(boolean drained, long now) {
         long slack = state.timeout / 4;
-        if (Deadline.due(patience(), now)) {
-            state.ballots.checkPatience(slack, now);
-            state.fences.checkPatience(slack, now);
+        if (Deadline.due(timeoutAt(), now)) {
+            state.ballots.checkTimeout(slack, now);
+            state.fences.checkTimeout(slack, now);
         }
         if (Deadline.due(roles.beatAt(), now)) {
             roles.beat(now);
@@ -325,7 +329,7 @@ public final class Election {
         if (draining || !Deadline.due(roles.deadline(), now)) {
             return;
         }
-        // After a pause, what proves that the leader or a majority is alive may wait in the mailbox.
+        // After a pause, the proof that the leader or a majority is alive may still be in the mailbox.
         if (!drained && Deadline.missed(roles.deadline(), now, slack)) {
             draining = true;
             state.emit(new Effect.Drain());
@@ -334,7 +338,7 @@ public final class Election {
         }
     }
 
-    private long patience() {
-        return Deadline.earlier(state.ballots.patience(), state.fences.patience());
+    private long timeoutAt() {
+        return Deadline.earlier(state.ballots.timeoutAt(), state.fences.timeoutAt());
     }
 }

@@ -4,21 +4,20 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * What an Election must know of its group's settings.
+ * The group settings that {@link Election} uses.
  *
- * @param timeout T: timers are drawn from [T, 2 T)
- * @param priority who of two healthy voters should rather lead; never looked at when votes are given
- * @param leaseDriftPercent by how much the clocks of two nodes may drift apart while T passes, in percent; empty for no
- *     lease reads
- * @param dozes whether the group may doze while nothing goes on: somebody says when another node falls silent
+ * @param timeout T: election timeouts are chosen randomly from [T, 2 T)
+ * @param priority of two healthy voters, the one with the higher priority should lead; it never affects voting
+ * @param leaseDriftPercent the maximum clock drift between two nodes during T, in percent; empty disables lease reads
+ * @param dozes whether an idle group may become quiescent, which requires the shell to report silent nodes
  */
 public record ElectionSettings(Duration timeout, int priority, OptionalInt leaseDriftPercent, boolean dozes) {
     /**
-     * Of a group that never dozes.
+     * Settings for a group that never becomes quiescent.
      *
      * @param timeout T
-     * @param priority who of two healthy voters should rather lead
-     * @param leaseDriftPercent by how much clocks may drift apart; empty for no lease reads
+     * @param priority of two healthy voters, the one with the higher priority should lead
+     * @param leaseDriftPercent the maximum clock drift, in percent; empty disables lease reads
      */
     public ElectionSettings(Duration timeout, int priority, OptionalInt leaseDriftPercent) {
         this(timeout, priority, leaseDriftPercent, false);
@@ -34,7 +33,7 @@ public record ElectionSettings(Duration timeout, int priority, OptionalInt lease
         return new ElectionSettings(timeout, 0, OptionalInt.empty());
     }
 
-    /** Whether leaders promise reads by a lease, which holds only if nobody votes for T after hearing one. */
+    /** Whether leaders serve reads under a lease, which is safe only if no node votes for T after hearing a leader. */
     boolean leases() {
         return leaseDriftPercent.isPresent();
     }

@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the parts of one {@link Election} share: the ballot, the fences, the timer, the members, and the effects decided
- * so far while one message is handled. Mutable.
+ * Holds the state that the parts of one {@link Election} share: term and vote, fences, timer, configuration, and the
+ * effects of the message being handled. Not thread-safe.
  */
 final class ElectionState {
     final Peer self;
@@ -23,15 +23,15 @@ final class ElectionState {
     final PendingFences fences = new PendingFences();
     final ElectionTimer timer;
     final StallDetector stalls;
-    /** Since the last hand-over of this node's own accord, across terms. */
+    /** Starts with each automatic leadership transfer, and outlasts the term. */
     final TransferCooldown cooldown = new TransferCooldown();
-    /** The members in force in Log, as it last said. */
+    /** The current configuration, as last reported by Log. */
     Members members = Members.NONE;
-    /** Whether Log has told the members since this Election started. */
+    /** Whether Log has reported the configuration since this Election started. */
     boolean informed;
-    /** Whether this node may stand for election: it votes, or did by the members that are committed. */
+    /** Whether this node may campaign: it is a voter in the current or the committed configuration. */
     boolean mayStand;
-    /** Whether this node is being stopped: it stands no more, and says that nobody should choose it. */
+    /** Whether this node is shutting down. It no longer campaigns, and reports itself unfit to be a successor. */
     boolean retiring;
 
     private List<Effect> effects = new ArrayList<>();
@@ -60,7 +60,7 @@ final class ElectionState {
         effects.addAll(more);
     }
 
-    /** What was decided since the last call. */
+    /** Returns and clears the effects emitted since the last call. */
     List<Effect> take() {
         List<Effect> decided = List.copyOf(effects);
         effects = new ArrayList<>();
@@ -76,34 +76,33 @@ final class ElectionState {
         }
     }
 
-    /** Tells the operator. */
     void warn(String what) {
         emit(new Effect.Warn(what));
     }
 
-    /** Says something that waits for nothing. */
+    /** Sends without waiting for the disk. */
     void send(Peer to, ElectionRpc message) {
         emit(new Effect.Send(to.node(), message));
     }
 
-    /** Answers with the current term, once that term is durable. */
+    /** Sends a reply once the current term is durable. */
     void reply(Peer to, ElectionRpc message) {
         emitIfReady(ballots.onceTermIsDurable(new Effect.Send(to.node(), message)));
     }
 
-    /** Answers with a vote, or behind one, once that vote is durable. */
+    /** Sends a reply once the current vote is durable. */
     void replyVote(Peer to, ElectionRpc message) {
         emitIfReady(ballots.onceVoteIsDurable(new Effect.Send(to.node(), message)));
     }
 
-    /** Changes the ballot in memory and has it written. */
+    /** Changes the term and vote in memory and persists them. */
     void cast(Ballot next, long now) {
         emit(ballots.change(next, now));
     }
 
     /**
-     * The Store has made a ballot durable: what waited for that leaves. If it is a vote for another node, that one is
-     * waited for from now on: it could not win before.
+     * Releases the replies that waited for this write. If it holds a vote for another node, the election timer
+     * restarts, because that node could not count the vote any earlier.
      */
     void written(long sequence, long now) {
         boolean before = ballots.settled();
@@ -114,7 +113,7 @@ final class ElectionState {
         }
     }
 
-    /** Asks Log for a fence of the current term, at once if that term is durable. */
+    /** Requests a fence at the current term from Log, as soon as that term is durable. */
     long fence(FencePurpose purpose, long now) {
         long attempt = fences.open(term(), purpose);
         if (ballots.termIsDurable()) {

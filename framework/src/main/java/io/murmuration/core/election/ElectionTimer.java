@@ -4,18 +4,18 @@ import io.murmuration.core.model.Deadline;
 import java.util.random.RandomGenerator;
 
 /**
- * When to stand for election: "election timeouts are chosen randomly from a fixed interval" (§5.2), here [T, 2 T),
- * drawn anew each time. Mutable.
+ * Decides when to start an election: "election timeouts are chosen randomly from a fixed interval" (§5.2), here [T, 2
+ * T), with a new random value on each reset. Not thread-safe.
  */
 final class ElectionTimer {
-    /** A voter writes the term and then its vote, each perhaps behind something else that its disk is writing. */
+    /** A voter writes the term and then its vote, and each write may queue behind another one. */
     private static final int WRITES_OF_VOTERS = 4;
 
     private final long timeout;
     private final RandomGenerator random;
     private long startedAt;
     private long deadline = Deadline.NEVER;
-    /** How long this node's last vote for itself took; T before there was one. */
+    /** How long this node's last vote for itself took to become durable; T before the first. */
     private long took;
 
     ElectionTimer(long timeout, RandomGenerator random) {
@@ -24,35 +24,35 @@ final class ElectionTimer {
         this.random = random;
     }
 
-    /** Starts anew. */
+    /** Restarts with a new random timeout. */
     void reset(long now) {
         startedAt = now;
         deadline = now + timeout + random.nextLong(timeout);
     }
 
-    /** Starts anew with the time that was drawn last. */
+    /** Restarts with the same timeout. */
     void restart(long now) {
         deadline += now - startedAt;
         startedAt = now;
     }
 
-    /** Starts anew at a moment that may have passed, with so much patience before the interval. */
-    void reset(long at, long patience) {
+    /** Restarts at a time that may be in the past, with {@code extra} added to the random timeout. */
+    void reset(long at, long extra) {
         reset(at);
-        deadline += patience;
+        deadline += extra;
     }
 
     /**
-     * Others are asked for their votes, which take as long as this node's own took to be durable. Who stands again
-     * before they come has them in vain, and who has lost is quick to agree to that: so it would go on for ever. Of two
-     * votes the one that took less counts, since a disk may just have stood still.
+     * Extends the deadline by the time that the voters need to persist their votes, estimated from this node's own
+     * write. Otherwise, with slow disks, a candidate would start over before the votes arrive, the losers would quickly
+     * grant its pre-vote, and the cycle would never end. The faster of the last two writes counts, because the disk may
+     * have stalled once.
      */
     void asksForVotes(long tookNow) {
         deadline += WRITES_OF_VOTERS * Math.min(tookNow, took);
         took = tookNow;
     }
 
-    /** Brings it forward, if it is later. */
     void noLaterThan(long at) {
         deadline = Deadline.earlier(deadline, at);
     }

@@ -3,14 +3,14 @@ package io.murmuration.core.election;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.Peer;
 
-/** What an attempt waits for Log's fence for (F3). */
+/** Why Election is waiting for Log to answer a fence (F3). */
 sealed interface FencePurpose {
-    /** Whether this takes the place of an older attempt that still waits: the same asker asks the same again. */
+    /** Whether this supersedes an older pending attempt: the same peer repeats the same kind of request. */
     default boolean replaces(FencePurpose older) {
         return false;
     }
 
-    /** The term itself: at the start (F4), and when a higher one was adopted. */
+    /** Raises the fence to the current term: at startup (F4), and after adopting a higher term. */
     record Term() implements FencePurpose {}
 
     /** This node wants to ask for pre-votes. */

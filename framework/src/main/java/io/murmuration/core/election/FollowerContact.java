@@ -4,9 +4,9 @@ import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** What a leader knows of another member by the heartbeats between them. Mutable. */
+/** Holds what a leader knows about another member from their heartbeats. Not thread-safe. */
 final class FollowerContact {
-    /** Who has answered the latest round comes first, and of those who have the same one, who did so soonest. */
+    /** Orders by the latest answered round, descending, and within a round by the earliest reply. */
     static final Comparator<FollowerContact> QUICKEST = (one, other) -> one.answered == other.answered
             ? Long.signum(one.heardAt - other.heardAt)
             : Long.compare(other.answered, one.answered);

@@ -1,16 +1,16 @@
 package io.murmuration.core.election;
 
 /**
- * How long this node's own parts have kept something waiting, in nanoseconds; 0 if nothing waits. Time in which nobody
- * asked them is not counted.
+ * How long each component of this replica has kept work waiting, in nanoseconds; 0 if nothing is waiting. Periods
+ * without health probes are not counted.
  *
- * @param log since when Log owes the answer to a pulse
- * @param disk since when entries wait for the disk and none became durable
- * @param machine since when Machine owes the answer to a pulse
- * @param fold since when committed entries wait and none was applied
- * @param commit since when entries wait and none was committed
+ * @param log how long Log has left a health probe unanswered
+ * @param disk how long entries have waited for the disk without a write completing
+ * @param machine how long Machine has left a health probe unanswered
+ * @param fold how long committed entries have waited without one being applied
+ * @param commit how long entries have waited without one being committed
  */
 public record Health(long log, long disk, long machine, long fold, long commit) {
-    /** Nothing waits. */
+    /** Nothing is waiting. */
     public static final Health WELL = new Health(0, 0, 0, 0, 0);
 }

@@ -3,10 +3,10 @@ package io.murmuration.core.election;
 import io.murmuration.core.model.Peer;
 
 /**
- * What a leader's heartbeats tell of another member.
+ * Another member's status, as the leader knows it from heartbeat replies.
  *
  * @param peer the member
- * @param silence how long it has answered no heartbeat, in nanoseconds
- * @param well whether it says that none of its own disk, Log and fold hangs; true before its first answer
+ * @param silence the time since its last heartbeat reply, in nanoseconds
+ * @param well whether it reports that its disk, Log and fold are not stalled; true before its first reply
  */
 public record Heard(Peer peer, long silence, boolean well) {}

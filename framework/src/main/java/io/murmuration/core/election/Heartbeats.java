@@ -10,14 +10,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * What the groups of one node have to say to other nodes and may say together: what comes at one time for one node
- * leaves in one message. Mutable, for one thread. It waits for no clock: whoever carries it looks into its mailbox as
- * long as more comes, but not for ever.
+ * Batches the heartbeats and heartbeat replies of a node's groups into one message per destination. It uses no timer:
+ * the owning actor drains its mailbox while more arrive, a bounded number of times, and then sends. Not thread-safe.
  */
 public final class Heartbeats {
-    /** So many beats in a message: with names of 64 letters it stays below Artery's frame of 256 KiB. */
+    /** The most beats per message. With names of 64 characters, a message stays below Artery's 256 KiB frame size. */
     public static final int BEATS_MAX = 1_000;
-    /** So often it looks for more before it sends, if some came since it last looked. */
+    /** The most times that the mailbox is drained before sending. */
     private static final int LOOKS_MAX = 8;
 
     private final TreeMap<String, List<Beat>> waiting = new TreeMap<>();
@@ -25,33 +24,33 @@ public final class Heartbeats {
     private int looks;
     private boolean more;
 
-    /** Nothing waits yet. */
+    /** Creates an empty batch. */
     public Heartbeats() {}
 
     /**
      * One message for another node.
      *
-     * @param node the other node
+     * @param node the destination
      * @param beats at most {@link #BEATS_MAX}
      */
     public record Parcel(String node, Beats beats) {}
 
     /**
-     * One group's part of a message that has come.
+     * One group's part of a received message.
      *
-     * @param name the group's name, by which it is found on this node
-     * @param group the group's id, by which it is known
+     * @param name the group's name, used to look it up on this node
+     * @param group the group's id
      * @param from the sender in that group
-     * @param message a heartbeat, or the answer to one
+     * @param message a heartbeat or a heartbeat reply
      */
     public record Arrived(String name, UUID group, Peer from, ElectionRpc message) {}
 
     /**
-     * A group of this node has something to say.
+     * Queues one group's heartbeat or reply.
      *
-     * @param node to whom
-     * @param beat what
-     * @return whether a look is to begin: {@link #looked} is to be called when the mailbox has been seen
+     * @param node the destination
+     * @param beat the heartbeat or reply
+     * @return whether the caller must now drain its mailbox and then call {@link #looked}
      */
     public boolean post(String node, Beat beat) {
         waiting.computeIfAbsent(node, any -> new ArrayList<>()).add(beat);
@@ -66,9 +65,9 @@ public final class Heartbeats {
     }
 
     /**
-     * All that was in the mailbox when the look began has been seen.
+     * The caller has drained its mailbox.
      *
-     * @return whether to look again; if not, {@link #take} what is to be sent now
+     * @return whether to drain it again; if not, send the result of {@link #take} now
      */
     public boolean looked() {
         looks++;
@@ -78,7 +77,7 @@ public final class Heartbeats {
     }
 
     /**
-     * Takes all that waits.
+     * Removes all queued beats.
      *
      * @return the messages, node by node
      */
@@ -94,11 +93,11 @@ public final class Heartbeats {
     }
 
     /**
-     * Takes a message apart.
+     * Splits a received message by group.
      *
      * @param node the node that sent it
-     * @param beats what it holds
-     * @return what each group is to be told, in the order in which it was said
+     * @param beats the message
+     * @return the message for each group, in sending order
      */
     public static List<Arrived> arrived(String node, Beats beats) {
         List<Arrived> arrived = new ArrayList<>();

@@ -4,12 +4,12 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import java.util.TreeMap;
 
-/** When each member's Election was last heard, whatever it said. Mutable. Only words for operators depend on it. */
+/** Records when each member's Election last sent any message. Used only for status text. Not thread-safe. */
 final class LastContacts {
     private final TreeMap<Peer, Long> heard = new TreeMap<>();
 
-    /** These are the members now; somebody new counts as heard at this moment. */
-    void meet(Members members, long now) {
+    /** Updates the members. A new member counts as heard now. */
+    void updateMembers(Members members, long now) {
         heard.keySet().removeIf(peer -> members.everyone().noneMatch(peer::equals));
         members.everyone().forEach(peer -> heard.putIfAbsent(peer, now));
     }

@@ -4,17 +4,17 @@ import io.murmuration.core.model.Members;
 import java.util.TreeSet;
 
 /**
- * That the process of the leader is known to be gone, so that its term is not waited out, and when this node is to
- * stand for that. Mutable. A hint from outside of the protocol (no section of the paper): it lifts stickiness (§6) and
- * brings the election timer forward, no more. Both are there for liveness; a hint that is false costs a round of
- * pre-votes that the others refuse.
+ * Records that the leader's process is known to be down, and decides when this node campaigns instead of waiting for
+ * the election timeout. The hint is not part of Raft. It only lifts leader stickiness (§6) and brings the election
+ * timer forward, and both exist for liveness. A false hint costs one round of pre-votes, which the others refuse. Not
+ * thread-safe.
  *
- * <p>The voters that are left stand one after the other, by name, so that no two share the votes between them.
+ * <p>The remaining voters campaign one after another, in name order, to avoid a split vote.
  */
 final class LeaderDownHint {
-    /** In parts of T: so long has a voter to be elected before the next one stands. */
+    /** Each voter has T divided by this to get elected before the next one campaigns. */
     private static final int TURNS = 5;
-    /** In parts of T: so long a candidate, and one that has voted for it, wait for the outcome. */
+    /** A candidate and the nodes that voted for it wait T divided by this for the outcome. */
     private static final int VOTES = 2;
 
     private final long timeout;
@@ -29,7 +29,7 @@ final class LeaderDownHint {
         return known;
     }
 
-    /** It is said, perhaps again; returns when it is this node's turn. */
+    /** Records the hint, which may be a repeat, and returns when it is this node's turn. */
     long told(int rank, long now) {
         if (!known) {
             known = true;
@@ -43,17 +43,17 @@ final class LeaderDownHint {
         known = false;
     }
 
-    /** Another node would have this one's vote, and goes first. */
+    /** This node has granted another node's pre-vote, and lets it go first. */
     void preVoted(long now) {
         turnAt = now + timeout / TURNS;
     }
 
-    /** Votes for another node, or for this one, are on their way. */
+    /** This node has voted, for another node or for itself, and waits for the outcome. */
     void voted(long now) {
         turnAt = now + timeout / VOTES;
     }
 
-    /** How many voters go first: those with smaller names, except for the one that is gone. */
+    /** How many voters go first: those whose names sort earlier, except for the one that is down. */
     static int rank(Members members, String self, String gone) {
         TreeSet<String> before = new TreeSet<>(members.votingNodes());
         before.remove(gone);

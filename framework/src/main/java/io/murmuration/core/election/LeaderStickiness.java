@@ -12,7 +12,7 @@ final class LeaderStickiness {
      *
      * @param leads whether this node leads
      * @param silence nanoseconds since a leader was heard; Long.MAX_VALUE if none ever was
-     * @param timeout the minimum election time-out
+     * @param timeout the minimum election timeout
      * @param transfer whether the leader itself asked for the campaign (thesis 3.10)
      * @return true to refuse
      */

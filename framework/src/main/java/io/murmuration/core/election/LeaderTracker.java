@@ -11,25 +11,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads, and when a leader was last heard (§5.2). Mutable. Guarantees that two leaders of one term are noticed
- * (election safety, figure 3), and that nothing is done in a term before Log's fence stands at it.
+ * Tracks the leader and when it was last heard (§5.2). Detects two leaders in one term (election safety, figure 3), and
+ * acts in a term only after Log's fence has reached it. Not thread-safe.
  *
- * <p>A follower that dozes takes its leader for heard for {@link #PATIENCE} T longer, and wakes when the leader's node
- * falls silent, or when any leader's heartbeat or a higher term says so.
+ * <p>A quiescent follower treats its leader as heard for another {@link #QUIESCENT_GRACE_TIMEOUTS} T. It wakes when the
+ * leader's node falls silent, when a heartbeat tells it to, or on a higher term.
  */
 final class LeaderTracker {
     /** Marks are T / 20 apart, and those of the last T are needed. */
     private static final int MARKS_MAX = 24;
-    /**
-     * In election time-outs: so much later is it found that only the leader's Election hangs, as everything else is.
-     */
-    static final int PATIENCE = StallDetector.STALL_TIMEOUTS;
+    /** In election timeouts: the added delay in noticing that only the leader's Election hangs, as for any stall. */
+    static final int QUIESCENT_GRACE_TIMEOUTS = StallDetector.STALL_TIMEOUTS;
 
     private final ElectionState state;
     private long termLed;
     private @Nullable String leaderOfTerm;
     private @Nullable String leader;
-    /** Who was heard last, also in an earlier term. */
+    /** The leader that was heard last, possibly in an earlier term. */
     private @Nullable String heardFrom;
 
     private final LeaderDownHint leaderDown;
@@ -37,14 +35,14 @@ final class LeaderTracker {
     private boolean everHeard;
     private long heardAt;
     private @Nullable Unanswered unanswered;
-    /** The heartbeat after which this node dozes; null while it is awake. */
+    /** The heartbeat that made this node quiescent; null while it is active. */
     private @Nullable Unanswered dozing;
 
-    /** Since when rounds of the leader of {@link #marksTerm} are answered, at least T / 20 apart. */
+    /** Maps rounds of the leader of {@link #marksTerm} to their arrival times, sampled at least T / 20 apart. */
     private final TreeMap<Long, Long> marks = new TreeMap<>();
 
     private long marksTerm;
-    /** Of which round the leader of {@link #dozeTerm} has said last whether to doze. */
+    /** The latest round in which the leader of {@link #dozeTerm} said whether to be quiescent. */
     private long dozeRound;
 
     private long dozeTerm;
@@ -61,9 +59,9 @@ final class LeaderTracker {
         return leader;
     }
 
-    /** Nanoseconds since a leader was heard; of one whose process is gone it does not count that it was. */
+    /** Nanoseconds since a leader was heard; Long.MAX_VALUE if none was, or if its process is known to be down. */
     long silence(long now) {
-        return everHeard && !leaderDown.known() ? Math.max(0, now - heardAt - patience()) : Long.MAX_VALUE;
+        return everHeard && !leaderDown.known() ? Math.max(0, now - heardAt - quiescentGrace()) : Long.MAX_VALUE;
     }
 
     LeaderDownHint leaderDown() {
@@ -71,36 +69,35 @@ final class LeaderTracker {
     }
 
     /**
-     * The process of another node is gone.
+     * Handles the hint that another node's process is down.
      *
-     * @return when this node is to stand for election; {@link Deadline#NEVER} if that node is not the one that leads,
-     *     as far as is known here
+     * @return when this node should campaign; {@link Deadline#NEVER} if that node is not the last known leader
      */
     long gone(String node, long now) {
         if (!node.equals(heardFrom)) {
             return Deadline.NEVER;
         }
-        rouse(now);
+        leaveQuiescence(now);
         return leaderDown.told(LeaderDownHint.rank(state.members, state.self.node(), node), now);
     }
 
-    /** The election timer starts anew, since the leader was heard. */
+    /** Restarts the election timer from the time when the leader was last heard. */
     void keepWaiting() {
-        state.timer.reset(heardAt, patience());
+        state.timer.reset(heardAt, quiescentGrace());
     }
 
-    private long patience() {
-        return dozing == null ? 0 : PATIENCE * state.timeout;
+    private long quiescentGrace() {
+        return dozing == null ? 0 : QUIESCENT_GRACE_TIMEOUTS * state.timeout;
     }
 
     /**
-     * The leader's heartbeat says whether the group is to doze; this node does if nothing waits here, and says so in
-     * its answer.
+     * Enters or leaves quiescence as the heartbeat proposes. This node enters it only if it has no pending work, and
+     * reports the outcome in its reply.
      */
     void doze(Peer from, ElectionRpc.Heartbeat heartbeat, long now) {
         long since = heartbeat.term() == dozeTerm ? dozeRound : -1;
         if (heartbeat.round() < since || (heartbeat.round() == since && heartbeat.doze())) {
-            // It was overtaken: of one round, to wake is said later.
+            // Reordered heartbeat. Within one round, the wake-up is always sent last.
             return;
         }
         dozeTerm = heartbeat.term();
@@ -117,7 +114,7 @@ final class LeaderTracker {
         }
     }
 
-    /** The leader's node has fallen silent: it counts as heard until then, and is told that nobody dozes here. */
+    /** The leader's node has fallen silent. It counts as heard until {@code since}, and is told that this node woke. */
     void silent(String node, long since, long now) {
         Unanswered last = dozing;
         if (last == null || !last.from().node().equals(node)) {
@@ -130,10 +127,10 @@ final class LeaderTracker {
     }
 
     /**
-     * Nobody dozes here any more, and a leader that does is told: this node is being stopped, and would be chosen as
-     * its successor; or the leader lives although it is said to be gone, and is to speak.
+     * Leaves quiescence and tells the leader. Either this node is shutting down and must not be chosen as successor, or
+     * the leader is reported down and, if it is alive, should resume its heartbeats.
      */
-    void rouse(long now) {
+    void leaveQuiescence(long now) {
         Unanswered last = dozing;
         if (last != null) {
             wake(now);
@@ -141,7 +138,7 @@ final class LeaderTracker {
         }
     }
 
-    /** Without its patience the election timer starts anew. */
+    /** Leaves quiescence, and restarts the election timer without the grace period. */
     private void wake(long now) {
         if (dozing != null) {
             dozing = null;
@@ -171,8 +168,8 @@ final class LeaderTracker {
     }
 
     /**
-     * A heartbeat of the current term is answered at once if the fence stands at that term. Otherwise the newest one is
-     * answered when it does: a node that has not closed its Log to older terms does not confirm a leader.
+     * Answers a heartbeat of the current term immediately if the fence has reached that term. Otherwise the newest
+     * heartbeat is answered when it does: a node must not confirm a leader while its Log still accepts older terms.
      */
     void answer(Peer from, ElectionRpc.Heartbeat heartbeat, long now) {
         mark(heartbeat, now);
@@ -184,8 +181,8 @@ final class LeaderTracker {
     }
 
     /**
-     * Whether this round of the current leader came less than T ago. By this node's own clock, so that it can tell an
-     * order that was given upon its answer to that round from one that was on its way for long.
+     * Whether this round of the current leader arrived less than T ago, by this node's own clock. This distinguishes a
+     * fresh {@code CampaignNow}, sent in response to the reply to that round, from a long-delayed one.
      */
     boolean answeredWithinTimeout(long round, long now) {
         Map.Entry<Long, Long> mark = marks.floorEntry(round);
@@ -207,7 +204,7 @@ final class LeaderTracker {
         }
     }
 
-    /** Log has answered a fence: if it stands at the current term, what waited for it is done. */
+    /** Log has answered a fence. If that is at the current term, sends the deferred announcement and reply. */
     void fenceMoved(long now) {
         if (!state.fences.standsAt(state.term())) {
             return;
@@ -222,7 +219,7 @@ final class LeaderTracker {
         }
     }
 
-    /** Nobody is known to lead any more. When a leader was heard stays known, and so does who led the term. */
+    /** Clears the current leader, but remembers which node led the term and when a leader was last heard. */
     void forgetLeader(long now) {
         boolean told = announced;
         leader = null;
@@ -233,7 +230,7 @@ final class LeaderTracker {
         }
     }
 
-    /** What a node answers to any heartbeat: its own term, and how it is. */
+    /** The reply to any heartbeat: this node's own term and status. */
     ElectionRpc.HeartbeatReply replyTo(ElectionRpc.Heartbeat heartbeat, long now) {
         return new ElectionRpc.HeartbeatReply(
                 state.term(),

@@ -17,23 +17,23 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One leadership of one term: rounds of heartbeats, check-quorum, and reads that wait for a round (§5.2, thesis 6.2 and
- * 6.4). Mutable.
+ * Runs one term as leader: heartbeat rounds, check-quorum, and read confirmation (§5.2, thesis 6.2 and 6.4). Not
+ * thread-safe.
  *
- * <p>Replies count only from an (id, incarnation) among the members, for majorities only from voters. A peer silent for
- * T gets one heartbeat each T/2, since the transport queues whatever is sent and delivers it late.
+ * <p>A reply counts only if its (id, incarnation) is a member, and toward a majority only if it is a voter. A peer that
+ * has been silent for T gets one heartbeat per T/2, because the transport queues everything and delivers it late.
  *
- * <p>Last, applied, health and priority of each follower arrive by its heartbeat replies; whether one of them should
- * lead instead is {@link TransferCoordinator}'s business. With a {@link Lease} a read waits for no round.
+ * <p>Heartbeat replies carry each follower's last entry, applied index, health and priority, from which
+ * {@link TransferCoordinator} decides whether it should lead instead. Under a {@link Lease}, reads need no round.
  *
- * <p>Where nothing has gone on for T, and all others say so too, the group dozes: rounds start each
- * {@link #DOZE_TIMEOUTS} T only, and a follower counts as heard until its node is said to be silent. That stands in for
- * the answers which check-quorum wants, and for no other: a read, and a lease, wait for a round that was answered.
+ * <p>A group that has been idle for T becomes quiescent ("dozes") once all followers agree. Rounds then start only
+ * every {@link #DOZE_TIMEOUTS} T, and a follower counts as heard until its node is reported silent. That replaces
+ * replies for check-quorum only: reads and leases always require an answered round.
  */
 final class Leadership {
-    /** After how many election time-outs a round starts while the group dozes. */
+    /** The interval between rounds of a quiescent group, in election timeouts. */
     static final int DOZE_TIMEOUTS = 2;
-    /** A group falls asleep only if the others are not further behind than so many rounds. */
+    /** A group becomes quiescent only if no follower lags by more than this many rounds. */
     private static final int ROUNDS_BEHIND_MAX = 5;
 
     private final ElectionState state;
@@ -44,11 +44,11 @@ final class Leadership {
     private long round;
     private long beatAt;
     private long quorumCheckAt;
-    /** Whether nothing goes on, as far as the last round could tell, and since when. */
+    /** Whether the group was idle at the last round, and since when. */
     private boolean quiet;
 
     private long quietSince;
-    /** Whether the last round has told the others to doze. They do so at once, and this node when all have said so. */
+    /** Whether the last round proposed quiescence. Followers enter it immediately, the leader once all have agreed. */
     private boolean offers;
 
     private boolean dozing;
@@ -60,7 +60,7 @@ final class Leadership {
         this.lease = new Lease(state.settings.leaseNanos());
         this.transfers = new TransferCoordinator(state, this::votersHeard, lease, now);
         state.stalls.leads(now);
-        meet(now);
+        updateMembers(now);
     }
 
     /** When the next round is due. */
@@ -68,24 +68,21 @@ final class Leadership {
         return beatAt;
     }
 
-    /** When {@link #hasQuorum} is to be asked. */
+    /** When {@link #hasQuorum} is next due. */
     long quorumCheckAt() {
         return quorumCheckAt;
     }
 
-    /**
-     * A new round: every other member that is not silent hears of it, and this node's own Log and Machine are asked for
-     * a pulse.
-     */
+    /** Starts a round: sends heartbeats, less often to silent members, and probes this node's Log and Machine. */
     void startRound(long now) {
         boolean quietForT = state.settings.dozes() && isQuietForT(now);
         boolean dozed = dozing;
-        fallAsleep(quietForT && all(follower -> dozes(follower) && (!dozing || follower.answered == round)), now);
+        setQuiescent(quietForT && all(follower -> dozes(follower) && (!dozing || follower.answered == round)), now);
         offers = quietForT && (dozing || !dozed);
         begin(now);
         beatAt = now + state.timeout / 10;
         if (dozing) {
-            // All groups of a node at the same moments, so that their heartbeats leave in one message.
+            // Align the rounds of all groups on this node, so that their heartbeats share one message.
             long span = DOZE_TIMEOUTS * state.timeout;
             beatAt = now + span - Math.floorMod(now, span);
             quorumCheckAt = beatAt + state.timeout;
@@ -96,7 +93,7 @@ final class Leadership {
             boolean silent = !dozing && now - follower.heardAt >= state.timeout;
             if (!silent || now - follower.sentAt >= state.timeout / 2) {
                 follower.sentAt = now;
-                // Two lives of one node have one name, and stand next to each other.
+                // Two incarnations of a node share a name and sort next to each other. Send only once.
                 if (!told.equals(each.getKey().node())) {
                     told = each.getKey().node();
                     state.send(each.getKey(), new Heartbeat(state.term(), round, offers));
@@ -105,16 +102,16 @@ final class Leadership {
         }
         state.askPulses(now);
         confirmed();
-        transfers.look(now);
+        transfers.check(now);
     }
 
     /**
-     * A round for reads between two others. It asks no more voters than a majority needs: those that have answered the
-     * latest round, the quickest first. Where one of them is silent now, the next round of all, T/10 after the last one
-     * at the latest, confirms the reads, and puts others first.
+     * Starts an extra round for reads. It goes only to as many voters as a majority needs, the quickest first. If one
+     * of them does not answer, the next full round, at most T/10 after the previous one, confirms the reads and changes
+     * the ranking.
      */
     private void startReadRound(long now) {
-        // Whoever was told to doze is to hear at once that it should not.
+        // Followers that were told to become quiescent must all be woken immediately.
         if (offers || now - beatAt >= 0) {
             startRound(now);
             return;
@@ -145,7 +142,7 @@ final class Leadership {
                 .toList();
     }
 
-    /** A reply of this term. */
+    /** Handles a heartbeat reply of this term. */
     void answered(Peer from, HeartbeatReply reply, long now) {
         FollowerContact follower = followers.get(from);
         if (follower == null || reply.round() > round) {
@@ -156,24 +153,24 @@ final class Leadership {
             follower.answered = reply.round();
             follower.said = reply;
             if (dozing && !reply.dozes()) {
-                rouse(now);
+                leaveQuiescence(now);
                 startRound(now);
             }
         }
         confirmed();
-        if (!reads.isEmpty() && !roundIsUnderWay()) {
+        if (!reads.isEmpty() && !roundInFlight()) {
             startReadRound(now);
         }
     }
 
     /**
-     * A read waits for a round that starts from now on: at once if none is under way, else the next, which starts when
-     * this one is confirmed or T/10 has passed. Under a lease, which is looked at after the read's index was taken, it
-     * waits for nothing.
+     * Queues a read until a round that starts after now is confirmed. That round starts immediately if none is in
+     * flight, and otherwise when the current one is confirmed or T/10 has passed. A valid lease, which is checked after
+     * the read index was taken, confirms the read at once.
      */
     void confirm(String asker, UUID life, long id, long index, long now) {
-        // Also where it need not wait: somebody asks, and the lease is to hold for the next one, too.
-        rouse(now);
+        // Wake even under a lease: the group is in use, and the lease should cover the next read too.
+        leaveQuiescence(now);
         quiet = false;
         if (lease.holds(now)) {
             ReadIndexQueue.ready(state, asker, life, id, index);
@@ -184,12 +181,12 @@ final class Leadership {
             return;
         }
         reads.add(asker, life, id, index, round + 1);
-        if (!roundIsUnderWay()) {
+        if (!roundInFlight()) {
             startReadRound(now);
         }
     }
 
-    /** Whether a majority, this node included, was heard within T (check-quorum, thesis 6.2). Asked again T later. */
+    /** Whether a majority, this node included, was heard within T (check-quorum, thesis 6.2). Due again after T. */
     boolean hasQuorum(long now) {
         quorumCheckAt = now + state.timeout;
         return Quorum.reached(state.members, peer -> {
@@ -198,11 +195,11 @@ final class Leadership {
         });
     }
 
-    /** Other members are in force: no answer given before counts for a read. */
+    /** The configuration has changed, so earlier replies no longer confirm a read. */
     void membersChanged(long now) {
         List<Peer> dozed = offers ? List.copyOf(followers.keySet()) : List.of();
-        rouse(now);
-        meet(now);
+        leaveQuiescence(now);
+        updateMembers(now);
         dozed.stream().filter(peer -> !followers.containsKey(peer)).forEach(this::wake);
         lease.membersChanged();
         if (!reads.isEmpty()) {
@@ -211,19 +208,19 @@ final class Leadership {
         }
     }
 
-    /** Log has a part in a hand-over. */
+    /** Handles Log's step in a leadership transfer. */
     void handOver(HandOverStep step, long now) {
         askAgain(now);
         transfers.step(step, now);
     }
 
-    /** This node is being stopped. */
+    /** This node is shutting down. */
     void retire(long now) {
         askAgain(now);
         transfers.retire(now);
     }
 
-    /** Leadership is lost: whoever dozes on is told that its patience is of no use any more. */
+    /** Ends the leadership. Quiescent followers are woken, so that they do not wait out their grace period. */
     void end() {
         if (offers) {
             followers.keySet().forEach(this::wake);
@@ -234,25 +231,25 @@ final class Leadership {
         reads.refuseAll(state);
     }
 
-    /** It may doze, and nobody will tell it any more that it relies on this node in vain. */
+    /** Wakes a peer that may be quiescent and would otherwise keep relying on this node. */
     private void wake(Peer peer) {
         state.send(peer, new Heartbeat(state.term(), round));
     }
 
-    /** Something waits on this node: all are to answer again, and stalls are looked for. */
+    /** Leaves quiescence if a health probe shows pending work, so that heartbeats and stall detection resume. */
     void pulsed(long now) {
         if (dozing && state.stalls.waits()) {
-            rouse(now);
+            leaveQuiescence(now);
             startRound(now);
         }
     }
 
-    /** A node that this group relied on while it dozed has fallen silent. */
+    /** A node that this quiescent group relies on has fallen silent. */
     void silent(String node, long since, long now) {
         if (!dozing) {
             return;
         }
-        rouse(node, since, now);
+        leaveQuiescence(node, since, now);
         startRound(now);
     }
 
@@ -261,7 +258,7 @@ final class Leadership {
         boolean before = quiet;
         quiet = state.stalls.settled(now)
                 && reads.isEmpty()
-                && transfers.isAtEase()
+                && transfers.isIdle()
                 && followers.entrySet().stream().allMatch(each -> isQuiet(each.getKey(), each.getValue(), last));
         if (!before || !quiet) {
             quietSince = now;
@@ -269,7 +266,7 @@ final class Leadership {
         return quiet && (dozing || now - quietSince >= state.timeout);
     }
 
-    /** It answers, is well, has all that this node has, and nobody would rather have it lead. */
+    /** Whether the follower is responsive, healthy and caught up, and is not a voter with a higher priority. */
     private boolean isQuiet(Peer peer, FollowerContact follower, EntryId last) {
         HeartbeatReply said = follower.said;
         return said != null
@@ -289,9 +286,9 @@ final class Leadership {
         return followers.values().stream().allMatch(condition);
     }
 
-    private void fallAsleep(boolean sleeps, long now) {
-        if (!sleeps) {
-            rouse(now);
+    private void setQuiescent(boolean quiescent, long now) {
+        if (!quiescent) {
+            leaveQuiescence(now);
         } else if (!dozing) {
             dozing = true;
             state.emit(
@@ -299,13 +296,13 @@ final class Leadership {
         }
     }
 
-    /** Something goes on: from now on all must answer again, and who did not need to is not behind. */
-    private void rouse(long now) {
-        rouse(null, now, now);
+    /** Resumes normal heartbeats. All followers count as heard now, because they did not have to reply until now. */
+    private void leaveQuiescence(long now) {
+        leaveQuiescence(null, now, now);
     }
 
-    /** The same; one node was heard until a moment that has passed. */
-    private void rouse(@Nullable String node, long since, long now) {
+    /** Resumes normal heartbeats, but {@code node} counts as heard only until {@code since}. */
+    private void leaveQuiescence(@Nullable String node, long since, long now) {
         if (!dozing) {
             return;
         }
@@ -323,10 +320,10 @@ final class Leadership {
         state.emit(new Effect.Doze(List.of()));
     }
 
-    /** Who is to take over must have answered a moment ago. */
+    /** Wakes a quiescent group, because a successor must have replied recently. */
     private void askAgain(long now) {
         if (dozing) {
-            rouse(now);
+            leaveQuiescence(now);
             startRound(now);
         }
     }
@@ -337,7 +334,7 @@ final class Leadership {
         reads.confirmed(round, state);
     }
 
-    /** The other voters that were heard within T, with what they said last. */
+    /** The other voters that were heard within T, with their latest replies. */
     private Collection<VoterStatus> votersHeard(long now) {
         List<VoterStatus> heard = new ArrayList<>();
         followers.forEach((peer, follower) -> {
@@ -349,7 +346,7 @@ final class Leadership {
         return heard;
     }
 
-    /** What is known of the others. */
+    /** The status of the other members. */
     List<Heard> heard(long now) {
         List<Heard> heard = new ArrayList<>();
         followers.forEach((peer, follower) -> {
@@ -359,7 +356,7 @@ final class Leadership {
         return heard;
     }
 
-    private boolean roundIsUnderWay() {
+    private boolean roundInFlight() {
         return confirmedRound() < round;
     }
 
@@ -373,8 +370,9 @@ final class Leadership {
         });
     }
 
-    private void meet(long now) {
-        // Two lives of one node, while a lost disk is replaced: whichever is there answers, and counts as what it is.
+    private void updateMembers(long now) {
+        // While a lost disk is being replaced, a node has two incarnations. The running one replies, and counts
+        // in its own role.
         List<Peer> others = state.members.everyone().toList();
         followers.keySet().retainAll(others);
         others.stream()

@@ -3,16 +3,16 @@ package io.murmuration.core.election;
 import java.util.ArrayDeque;
 
 /**
- * Until when no other leader can have been elected (thesis 6.4.1). Mutable, bounded.
+ * Tracks until when no other leader can have been elected (thesis 6.4.1). Bounded. Not thread-safe.
  *
- * <p>Whoever answers a heartbeat votes for nobody else for T after it came, and it came after it was sent. So the lease
- * runs from the <em>sending</em> of the latest round that a majority has answered, T less what clocks may drift. It is
- * void when the members change, until a round that started afterwards is confirmed; and there is none for the rest of
- * the term once this node has told somebody to campaign, since such a candidate is voted for at once. Before the first
- * commit of the term Log asks for no read to be confirmed, so it needs no rule here.
+ * <p>A node that answers a heartbeat votes for no other node for T after receiving it, which is after it was sent. The
+ * lease therefore runs from the <em>sending</em> of the latest round that a majority has answered, for T minus the
+ * clock drift. A configuration change voids it until a round that started afterwards is confirmed. Once this node has
+ * told a successor to campaign, there is no lease for the rest of the term, because that candidate gets votes
+ * immediately. Log requests no read confirmation before the term's first commit, so that case needs no rule here.
  */
 final class Lease {
-    /** Rounds start one at a time or each T/10, and a leader without an answer for 2 T is none: these are plenty. */
+    /** Ample: rounds start one at a time or every T/10, and a leader without replies steps down within 2 T. */
     private static final int ROUNDS_MAX = 64;
 
     private record Round(long number, long startedAt) {}
@@ -39,7 +39,7 @@ final class Lease {
         open.add(new Round(round, now));
     }
 
-    /** A majority has answered this round, and so all before it. */
+    /** A majority has answered this round, which also confirms all earlier ones. */
     void confirmed(long round) {
         for (Round next = open.peek(); next != null && next.number() <= round; next = open.peek()) {
             held = true;
@@ -48,13 +48,13 @@ final class Lease {
         }
     }
 
-    /** Other members are in force: what was answered before proves nothing. */
+    /** The configuration has changed, so earlier replies prove nothing. */
     void membersChanged() {
         held = false;
         open.clear();
     }
 
-    /** Somebody is told to campaign. */
+    /** Gives up the lease for the rest of the term, because a successor is told to campaign. */
     void forgo() {
         forgone = true;
         held = false;
@@ -65,7 +65,7 @@ final class Lease {
         return held && now - until < 0;
     }
 
-    /** Members may vote sooner than this lease assumes, or no longer may. Earlier answers prove nothing. */
+    /** Suspends the lease while members may vote sooner than it assumes, or resumes it. Voids earlier replies. */
     void suspend(boolean now) {
         suspended = now;
         membersChanged();

@@ -10,66 +10,64 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which processes of other nodes are known to be gone, by connections on which nothing is ever said. Mutable, one for a
- * node, for one thread.
+ * Detects that another node's process is down, using idle TCP connections that carry no data. One per node. Not
+ * thread-safe.
  *
- * <p>The kernel of a machine closes the connections of a process that dies, whatever it died of. That alone is no
- * proof, so another connection is tried at once: if a machine answers that nobody listens there any more, the process
- * is gone, and the groups are told, and told again for T while it stays so. An attempt that is accepted, or not
- * answered, says nothing. Nothing but waiting depends on it: no vote, no read and no lease counts what is seen here.
+ * <p>The kernel closes the connections of a process that dies, whatever the cause. That alone is no proof, so a new
+ * connection is attempted immediately. If it is refused, the process is down, and the groups are notified, repeatedly
+ * for T while the refusals continue. An accepted or unanswered attempt proves nothing. The result affects only timing:
+ * no vote, read or lease depends on it.
  */
 public final class Liveness {
-    /** In parts of T: how soon the groups are told a second time; each later pause is twice the one before. */
+    /** The first repeat of a notification follows after T divided by this. Each later pause doubles. */
     private static final int FIRST_PAUSE = 64;
-    /** In parts of T: the longest of those pauses. */
+    /** The pause between notifications is at most T divided by this. */
     private static final int LONGEST_PAUSE = 10;
-    /**
-     * How soon a node that is not there is tried again, in nanoseconds, or after T; each pause is twice the one before.
-     */
-    private static final long SOON = 1_000_000_000L;
-    /** The longest of those pauses. */
-    private static final long RARELY = 5_000_000_000L;
+    /** The first backoff for an unreachable node, in nanoseconds, or T if that is shorter. Each later one doubles. */
+    private static final long BACKOFF_MIN_NANOS = 1_000_000_000L;
+    /** The longest backoff, in nanoseconds. */
+    private static final long BACKOFF_MAX_NANOS = 5_000_000_000L;
 
-    /** What is to be done. */
+    /** An action for the shell to perform. */
     public sealed interface Order {}
 
     /**
-     * Connect to a node, and say what becomes of it: {@link #opened}, {@link #refused} or {@link #failed}, and
-     * {@link #closed} after the first of these.
+     * Connect to a node, and report the outcome with {@link #opened}, {@link #refused} or {@link #failed}. Report the
+     * end of an opened connection with {@link #closed}.
      *
      * @param node its name
-     * @param attempt to be named with whatever becomes of it
+     * @param attempt the id to report with the outcome
      */
     public record Connect(String node, long attempt) implements Order {}
 
     /**
-     * Nobody needs this connection, or attempt, any more.
+     * Close a connection, or cancel an attempt, that is no longer needed.
      *
      * @param node the node's name
-     * @param attempt the attempt
+     * @param attempt the id from {@link Connect}
      */
     public record Close(String node, long attempt) implements Order {}
 
     /**
-     * A group is to be told that the process of a node is gone.
+     * Notify a group that a node's process is down.
      *
      * @param group the group's name
-     * @param node the node's
+     * @param node the node's name
      */
     public record Gone(String group, String node) implements Order {}
 
-    private static final class Line {
+    private static final class Connection {
         private final TreeSet<String> groups = new TreeSet<>();
         private long attempt;
         private boolean connecting;
-        /** Whether it was open, and has not been since. */
+        /** Whether an open connection was closed and has not been reestablished. */
         private boolean lost;
 
         private boolean open;
         private long openedAt;
         /** Whether the last connection was closed before T had passed. */
         private boolean brief;
-        /** Since when nobody listens there, as far as that is known. */
+        /** When connections were first refused after the loss. */
         private long goneSince = Deadline.NEVER;
 
         private long pause;
@@ -77,11 +75,11 @@ public final class Liveness {
     }
 
     private final long timeout;
-    private final TreeMap<String, Line> lines = new TreeMap<>();
+    private final TreeMap<String, Connection> connections = new TreeMap<>();
     private long attempts;
 
     /**
-     * A Liveness of nobody.
+     * Creates an instance that monitors no nodes yet.
      *
      * @param timeout T in nanoseconds
      */
@@ -90,32 +88,32 @@ public final class Liveness {
     }
 
     /**
-     * A group is to be told of the end of these nodes' processes from now on, and of no others'.
+     * Replaces the set of nodes whose processes are monitored for a group.
      *
      * @param group its name
      * @param nodes the nodes; empty for none
      * @param now nanoseconds on a monotonic clock
-     * @return what to do
+     * @return the actions to perform
      */
     public List<Order> near(String group, Collection<String> nodes, long now) {
         List<Order> orders = new ArrayList<>();
-        lines.values().forEach(line -> line.groups.remove(group));
+        connections.values().forEach(connection -> connection.groups.remove(group));
         for (String node : nodes) {
-            Line line = lines.get(node);
-            if (line == null) {
-                line = new Line();
-                lines.put(node, line);
-                attempt(node, line, orders);
+            Connection connection = connections.get(node);
+            if (connection == null) {
+                connection = new Connection();
+                connections.put(node, connection);
+                attempt(node, connection, orders);
             }
-            line.groups.add(group);
+            connection.groups.add(group);
         }
-        lines.entrySet().removeIf(entry -> {
-            Line line = entry.getValue();
-            if (!line.groups.isEmpty()) {
+        connections.entrySet().removeIf(entry -> {
+            Connection connection = entry.getValue();
+            if (!connection.groups.isEmpty()) {
                 return false;
             }
-            if (line.open || line.connecting) {
-                orders.add(new Close(entry.getKey(), line.attempt));
+            if (connection.open || connection.connecting) {
+                orders.add(new Close(entry.getKey(), connection.attempt));
             }
             return true;
         });
@@ -123,94 +121,94 @@ public final class Liveness {
     }
 
     /**
-     * A node has taken the connection.
+     * A node has accepted the connection.
      *
      * @param node its name
-     * @param attempt of {@link Connect}
-     * @param now nanoseconds
+     * @param attempt the id from {@link Connect}
+     * @param now the monotonic clock in nanoseconds
      */
     public void opened(String node, long attempt, long now) {
-        Line line = current(node, attempt);
-        if (line == null || !line.connecting) {
+        Connection connection = current(node, attempt);
+        if (connection == null || !connection.connecting) {
             return;
         }
-        line.connecting = false;
-        line.open = true;
-        line.openedAt = now;
-        line.lost = false;
-        line.goneSince = Deadline.NEVER;
+        connection.connecting = false;
+        connection.open = true;
+        connection.openedAt = now;
+        connection.lost = false;
+        connection.goneSince = Deadline.NEVER;
     }
 
     /**
-     * A connection has been closed, not from here.
+     * The other side has closed a connection.
      *
      * @param node the other node's name
-     * @param attempt of {@link Connect}
-     * @param now nanoseconds
-     * @return what to do
+     * @param attempt the id from {@link Connect}
+     * @param now the monotonic clock in nanoseconds
+     * @return the actions to perform
      */
     public List<Order> closed(String node, long attempt, long now) {
         List<Order> orders = new ArrayList<>();
-        Line line = current(node, attempt);
-        if (line != null && line.open) {
-            line.open = false;
-            line.lost = true;
-            boolean again = line.brief;
-            line.brief = now - line.openedAt < timeout;
-            if (again && line.brief) {
-                // Something in between may take connections for a node that is not there: no storm.
-                tryLater(line, now);
+        Connection connection = current(node, attempt);
+        if (connection != null && connection.open) {
+            connection.open = false;
+            connection.lost = true;
+            boolean again = connection.brief;
+            connection.brief = now - connection.openedAt < timeout;
+            if (again && connection.brief) {
+                // A proxy may accept connections for a node that is down. Back off to avoid a reconnect storm.
+                tryLater(connection, now);
             } else {
-                line.pause = 0;
-                attempt(node, line, orders);
+                connection.pause = 0;
+                attempt(node, connection, orders);
             }
         }
         return orders;
     }
 
     /**
-     * The machine of a node answers that nobody listens there.
+     * A node's host has refused the connection.
      *
      * @param node the node's name
-     * @param attempt of {@link Connect}
-     * @param now nanoseconds
-     * @return what to do
+     * @param attempt the id from {@link Connect}
+     * @param now the monotonic clock in nanoseconds
+     * @return the actions to perform
      */
     public List<Order> refused(String node, long attempt, long now) {
         List<Order> orders = new ArrayList<>();
-        Line line = current(node, attempt);
-        if (line == null || !line.connecting) {
+        Connection connection = current(node, attempt);
+        if (connection == null || !connection.connecting) {
             return orders;
         }
-        line.connecting = false;
-        if (line.lost && line.goneSince == Deadline.NEVER) {
-            line.goneSince = now;
-            line.pause = 0;
+        connection.connecting = false;
+        if (connection.lost && connection.goneSince == Deadline.NEVER) {
+            connection.goneSince = now;
+            connection.pause = 0;
         }
-        if (line.lost && now - line.goneSince <= timeout) {
-            line.groups.forEach(group -> orders.add(new Gone(group, node)));
-            line.pause = Math.min(Math.max(timeout / FIRST_PAUSE, 2 * line.pause), timeout / LONGEST_PAUSE);
-            line.tryAt = now + line.pause;
+        if (connection.lost && now - connection.goneSince <= timeout) {
+            connection.groups.forEach(group -> orders.add(new Gone(group, node)));
+            connection.pause = Math.min(Math.max(timeout / FIRST_PAUSE, 2 * connection.pause), timeout / LONGEST_PAUSE);
+            connection.tryAt = now + connection.pause;
         } else {
-            line.lost = false;
-            tryLater(line, now);
+            connection.lost = false;
+            tryLater(connection, now);
         }
         return orders;
     }
 
     /**
-     * An attempt has failed in another way: nobody answers, or nobody knows where the node is.
+     * An attempt has failed for another reason: there was no answer, or the node's address is unknown.
      *
      * @param node the node's name
-     * @param attempt of {@link Connect}
-     * @param now nanoseconds
+     * @param attempt the id from {@link Connect}
+     * @param now the monotonic clock in nanoseconds
      */
     public void failed(String node, long attempt, long now) {
-        Line line = current(node, attempt);
-        if (line != null && line.connecting) {
-            line.connecting = false;
-            line.lost = false;
-            tryLater(line, now);
+        Connection connection = current(node, attempt);
+        if (connection != null && connection.connecting) {
+            connection.connecting = false;
+            connection.lost = false;
+            tryLater(connection, now);
         }
     }
 
@@ -221,21 +219,21 @@ public final class Liveness {
      */
     public long wakeAt() {
         long at = Deadline.NEVER;
-        for (Line line : lines.values()) {
-            at = Deadline.earlier(at, line.tryAt);
+        for (Connection connection : connections.values()) {
+            at = Deadline.earlier(at, connection.tryAt);
         }
         return at;
     }
 
     /**
-     * The moment of {@link #wakeAt} has come.
+     * Starts the connection attempts that are due.
      *
-     * @param now nanoseconds
-     * @return what to do
+     * @param now the monotonic clock in nanoseconds
+     * @return the actions to perform
      */
     public List<Order> wake(long now) {
         List<Order> orders = new ArrayList<>();
-        for (Map.Entry<String, Line> entry : lines.entrySet()) {
+        for (Map.Entry<String, Connection> entry : connections.entrySet()) {
             if (Deadline.due(entry.getValue().tryAt, now)) {
                 attempt(entry.getKey(), entry.getValue(), orders);
             }
@@ -243,20 +241,21 @@ public final class Liveness {
         return orders;
     }
 
-    private void attempt(String node, Line line, List<Order> orders) {
-        line.attempt = ++attempts;
-        line.connecting = true;
-        line.tryAt = Deadline.NEVER;
-        orders.add(new Connect(node, line.attempt));
+    private void attempt(String node, Connection connection, List<Order> orders) {
+        connection.attempt = ++attempts;
+        connection.connecting = true;
+        connection.tryAt = Deadline.NEVER;
+        orders.add(new Connect(node, connection.attempt));
     }
 
-    private void tryLater(Line line, long now) {
-        line.pause = Math.min(Math.max(Math.min(timeout, SOON), 2 * line.pause), RARELY);
-        line.tryAt = now + line.pause;
+    private void tryLater(Connection connection, long now) {
+        connection.pause =
+                Math.min(Math.max(Math.min(timeout, BACKOFF_MIN_NANOS), 2 * connection.pause), BACKOFF_MAX_NANOS);
+        connection.tryAt = now + connection.pause;
     }
 
-    private @Nullable Line current(String node, long attempt) {
-        Line line = lines.get(node);
-        return line != null && line.attempt == attempt ? line : null;
+    private @Nullable Connection current(String node, long attempt) {
+        Connection connection = connections.get(node);
+        return connection != null && connection.attempt == attempt ? connection : null;
     }
 }

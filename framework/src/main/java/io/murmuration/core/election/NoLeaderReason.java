@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Says in a sentence why this node knows of no leader. */
+/** Explains in one sentence why this node knows no leader. */
 final class NoLeaderReason {
     private NoLeaderReason() {}
 
-    static String say(
+    static String describe(
             ElectionState state, LastContacts contacts, @Nullable Campaign campaign, boolean inGrace, long now) {
         Members members = state.members;
         if (!state.informed) {
-            return "This node has just started, and its log has not told the members yet.";
+            return "This node has just started, and its log has not reported the members yet.";
         }
         if (members.equals(Members.NONE)) {
-            return "This node was invited into the group, and no leader has told it of itself yet.";
+            return "This node was invited into the group, and no leader has contacted it yet.";
         }
         if (members.voters().isEmpty()) {
-            return "The group has no voter, so nobody can be elected.";
+            return "The group has no voters, so no leader can be elected.";
         }
-        // A live voter answers a pre-vote, and one is sent at least each 2 T.
+        // A live voter answers pre-vote requests, and one is sent at least every 2 T.
         List<Peer> silent = members.everyone()
                 .filter(peer -> members.votes(peer) && !peer.equals(state.self))
                 .filter(peer -> contacts.silence(peer, now) >= 3 * state.timeout)
@@ -32,15 +32,15 @@ final class NoLeaderReason {
             return silence(silent, contacts, now) + "; " + needed(members);
         }
         if (!state.mayStand) {
-            return "This node does not vote, and no leader has told it of itself yet.";
+            return "This node does not vote, and no leader has contacted it yet.";
         }
         if (campaign != null) {
             String stage = campaign.role() == Role.CANDIDATE ? " votes." : " pre-votes.";
-            return "An election is going on: " + campaign.votes() + " of " + majority(members) + stage;
+            return "An election is in progress: " + campaign.votes() + " of " + majority(members) + stage;
         }
         return inGrace
-                ? "This node was restarted and waits for one election time-out before it votes."
-                : "No leader is known; this node will stand for election if none is heard soon.";
+                ? "This node was restarted and waits for one election timeout before it votes."
+                : "No leader is known; this node will start an election unless it hears from one soon.";
     }
 
     private static String silence(List<Peer> silent, LastContacts contacts, long now) {

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The fences that were asked of Log and not yet answered. Mutable.
+ * Tracks the fence requests that Log has not answered yet. Not thread-safe.
  *
- * <p>Each vote, pre-vote and campaign is an attempt of its own and decides on the position in its own {@code Fenced},
- * also within a term. An attempt of the current term goes to Log once that term is durable (F1); attempts of lower
- * terms are overtaken, so that terms at Log only rise.
+ * <p>Each vote, pre-vote and campaign is a separate attempt, and is decided on the log position in its own
+ * {@code Fenced}, even within one term. An attempt goes to Log once its term is durable (F1). Attempts of lower terms
+ * are discarded, so the terms that Log sees only rise.
  */
 final class PendingFences {
-    /** Attempts under way; what asks for more is lost, as any message may be. */
+    /** The most pending attempts. Further requests are dropped, as any message may be. */
     private static final int ATTEMPTS_MAX = 1_024;
 
     /** Below every term: Log has not answered yet. */
@@ -36,9 +36,9 @@ final class PendingFences {
 
     private final TreeMap<Long, Attempt> attempts = new TreeMap<>();
     private long numbers;
-    private long standing = NOWHERE;
+    private long fenceTerm = NOWHERE;
 
-    /** The number of a new attempt for the current term. {@link #ask} sends it. */
+    /** Registers an attempt for the current term and returns its number. {@link #ask} sends it. */
     long open(long term, FencePurpose purpose) {
         attempts.values().removeIf(older -> purpose.replaces(older.purpose));
         numbers++;
@@ -48,9 +48,9 @@ final class PendingFences {
         return numbers;
     }
 
-    /** Asks Log for all attempts that have waited for this durable term; for the term itself if there is none. */
+    /** Requests the fences that waited for this term to be durable, or one for the term itself if there is none. */
     List<Effect> ask(long term, long now) {
-        if (attempts.isEmpty() && standing < term) {
+        if (attempts.isEmpty() && fenceTerm < term) {
             open(term, new FencePurpose.Term());
         }
         List<Effect> fences = new ArrayList<>();
@@ -64,7 +64,7 @@ final class PendingFences {
         return fences;
     }
 
-    /** A higher term was adopted: all attempts under way lose their meaning, and who asked is to be answered anew. */
+    /** Discards all attempts after a higher term was adopted, and returns their purposes for reevaluation. */
     List<FencePurpose> overtaken() {
         List<FencePurpose> purposes =
                 attempts.values().stream().map(attempt -> attempt.purpose).toList();
@@ -72,46 +72,47 @@ final class PendingFences {
         return purposes;
     }
 
-    /** Log answered. Empty for an attempt that was overtaken or replaced. */
+    /** Records Log's answer. Returns empty if the attempt was discarded or replaced. */
     Optional<FencePurpose> answered(long term, long number) {
         Attempt attempt = attempts.remove(number);
-        if (term < standing || (attempt != null && attempt.term != term)) {
-            throw new InvariantViolation("Log answers fence " + number + " with term " + term + "; its fence stood at "
-                    + standing + ", and " + (attempt == null ? "no term" : "term " + attempt.term) + " was asked for.");
+        if (term < fenceTerm || (attempt != null && attempt.term != term)) {
+            throw new InvariantViolation("Log answered fence " + number + " with term " + term + "; its fence was at "
+                    + fenceTerm + ", and " + (attempt == null ? "no term" : "term " + attempt.term)
+                    + " was requested.");
         }
-        standing = term;
+        fenceTerm = term;
         return Optional.ofNullable(attempt).map(answered -> answered.purpose);
     }
 
     /** Whether Log acknowledges nothing below this term. */
     boolean standsAt(long term) {
-        return standing == term;
+        return fenceTerm == term;
     }
 
-    /** Whether an attempt of this node's own is under way: the clock alone does not overtake it. */
+    /** Whether this node's own campaign is waiting for a fence. A timeout alone does not replace it. */
     boolean candidacyWaits() {
         return attempts.values().stream()
                 .anyMatch(attempt ->
                         attempt.purpose instanceof FencePurpose.Stand || attempt.purpose instanceof FencePurpose.Run);
     }
 
-    /** When {@link #checkPatience} is due. */
-    long patience() {
+    /** When {@link #checkTimeout} is due. */
+    long timeoutAt() {
         long earliest = Deadline.NEVER;
         for (Attempt attempt : attempts.values()) {
             if (attempt.asked) {
-                earliest = Deadline.earlier(earliest, attempt.askedAt + TermAndVote.PATIENCE_NANOS);
+                earliest = Deadline.earlier(earliest, attempt.askedAt + TermAndVote.LOCAL_TIMEOUT_NANOS);
             }
         }
         return earliest;
     }
 
-    /** Stops loudly if Log no longer answers; after a pause of this whole process it is given its time anew. */
-    void checkPatience(long slack, long now) {
-        if (Deadline.missed(patience(), now, slack)) {
+    /** Throws if Log no longer answers. After a pause of the whole process, the timeout restarts instead. */
+    void checkTimeout(long slack, long now) {
+        if (Deadline.missed(timeoutAt(), now, slack)) {
             attempts.values().forEach(attempt -> attempt.askedAt = now);
-        } else if (Deadline.due(patience(), now)) {
-            throw new LostPatience("Log has not answered a fence for 60 s; the replica stops. Fences under way: "
+        } else if (Deadline.due(timeoutAt(), now)) {
+            throw new LostPatience("Log has not answered a fence for 60 s; the replica stops. Pending fences: "
                     + attempts.keySet() + ".");
         }
     }

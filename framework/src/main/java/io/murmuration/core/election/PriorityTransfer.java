@@ -6,9 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether another voter should rather lead ({@code murmuration.priority}). Mutable. It must have been well, of a higher
- * priority and level for 2 T without a break. Level is whoever holds what the leader held T to 2 T ago: under load
- * nobody holds all. Votes are given without a look at priorities.
+ * Decides whether a voter with a higher {@code murmuration.priority} should take over. That voter must have been
+ * healthy and caught up for 2 T without interruption. Caught up means holding what the leader held T to 2 T ago,
+ * because under load no follower holds everything. Priorities never affect voting. Not thread-safe.
  */
 final class PriorityTransfer {
     private static final int STEADY_TIMEOUTS = 2;
@@ -16,8 +16,8 @@ final class PriorityTransfer {
     private static final int DOUBLINGS_MAX = 6;
 
     private final ElectionState state;
-    private long levelAt;
-    private long levelNext;
+    private long caughtUpIndex;
+    private long nextCaughtUpIndex;
     private long sampledAt;
     private @Nullable Peer steady;
     private long since;
@@ -27,19 +27,19 @@ final class PriorityTransfer {
 
     PriorityTransfer(ElectionState state, long now) {
         this.state = state;
-        this.levelAt = Long.MAX_VALUE;
-        this.levelNext = state.stalls.last().index();
+        this.caughtUpIndex = Long.MAX_VALUE;
+        this.nextCaughtUpIndex = state.stalls.last().index();
         this.sampledAt = now;
     }
 
-    /** Who is to lead instead by now. */
+    /** The voter that should take over now, if any. */
     Optional<Peer> now(Collection<VoterStatus> heard, long now) {
         if (now - sampledAt >= state.timeout) {
             sampledAt = now;
-            levelAt = levelNext;
-            levelNext = state.stalls.last().index();
+            caughtUpIndex = nextCaughtUpIndex;
+            nextCaughtUpIndex = state.stalls.last().index();
         }
-        Peer preferred = SuccessorRule.preferred(state.settings.priority(), levelAt, heard)
+        Peer preferred = SuccessorRule.preferred(state.settings.priority(), caughtUpIndex, heard)
                 .orElse(null);
         if (preferred == null || !preferred.equals(steady)) {
             steady = preferred;
@@ -51,8 +51,8 @@ final class PriorityTransfer {
     }
 
     /**
-     * It did not take over: it is not asked again for a while. This is no {@link TransferCooldown}, which would keep a
-     * leader whose disk stalls meanwhile from resigning.
+     * Backs off after a failed transfer. This is separate from {@link TransferCooldown}, which would keep a leader from
+     * resigning if its disk stalled during the backoff.
      */
     void failed(long now) {
         pauses = true;

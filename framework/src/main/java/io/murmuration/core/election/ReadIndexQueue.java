@@ -7,11 +7,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads that wait for a round of heartbeats (thesis 6.4). Mutable, bounded. Guarantees that a read is confirmed only by
- * a round that started after the read came; many reads share one round.
+ * Queues reads until a heartbeat round confirms them (thesis 6.4). A read is confirmed only by a round that started
+ * after it arrived, and many reads share one round. Bounded. Not thread-safe.
  */
 final class ReadIndexQueue {
-    /** How many reads wait at most; the Gateways bundle theirs, so this is many. */
+    /** The most queued reads. Gateways batch theirs, so this is ample. */
     static final int WAITING_MAX = 10_000;
 
     private record Waiting(String asker, UUID life, long id, long index, long round) {}
@@ -26,12 +26,12 @@ final class ReadIndexQueue {
         return waiting.size() >= WAITING_MAX;
     }
 
-    /** A read came: it waits for this round, which has not started yet. */
+    /** Queues a read for this round, which has not started yet. */
     void add(String asker, UUID life, long id, long index, long round) {
         waiting.add(new Waiting(asker, life, id, index, round));
     }
 
-    /** A majority has answered this round or a later one. Rounds of waiting reads ascend. */
+    /** A majority has answered this round or a later one. The queue is ordered by round. */
     void confirmed(long round, ElectionState state) {
         while (!waiting.isEmpty() && waiting.peek().round() <= round) {
             Waiting read = waiting.remove();
@@ -39,7 +39,7 @@ final class ReadIndexQueue {
         }
     }
 
-    /** The members changed: whoever answered before may not count any more, so all wait for this round. */
+    /** Moves all reads to this round after a configuration change, because earlier replies may no longer count. */
     void waitFor(long round) {
         Deque<Waiting> moved = new ArrayDeque<>(waiting.size());
         for (Waiting read : waiting) {
@@ -48,7 +48,7 @@ final class ReadIndexQueue {
         waiting = moved;
     }
 
-    /** Leadership is lost. */
+    /** Refuses all reads after leadership is lost. */
     void refuseAll(ElectionState state) {
         waiting.forEach(
                 read -> refuse(state, read.asker(), read.life(), read.id(), ClientRpc.Refusal.NOT_LEADER, null));

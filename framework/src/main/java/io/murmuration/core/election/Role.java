@@ -3,12 +3,13 @@ package io.murmuration.core.election;
 import java.util.Locale;
 
 /**
- * What a node is in its current term (figure 4, with the pre-candidate of thesis 9.6 and the learner of thesis 4.2.1).
+ * A replica's role in its current term (figure 4, with the pre-candidate of thesis 9.6 and the learner of thesis
+ * 4.2.1).
  */
 public enum Role {
     /** Answers others and waits for a leader. */
     FOLLOWER,
-    /** Receives the log and is not counted. */
+    /** Receives the log but does not vote. */
     LEARNER,
     /** Asks whether it would be elected; its term is unchanged. */
     PRE_CANDIDATE,
@@ -18,7 +19,7 @@ public enum Role {
     LEADER;
 
     /**
-     * The word that operators read.
+     * The role's name in logs and status output.
      *
      * @return for example {@code pre-candidate}
      */

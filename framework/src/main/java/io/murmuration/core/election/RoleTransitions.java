@@ -14,8 +14,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The roles of figure 4 and the ways between them. Mutable through its desk. A follower has neither a campaign nor a
- * leadership; a term is adopted before a role is looked at.
+ * Implements the transitions between the roles of figure 4. A follower has neither a campaign nor a leadership. A
+ * higher term is adopted before the role is considered. Not thread-safe.
  */
 final class RoleTransitions {
     private final ElectionState state;
@@ -104,7 +104,7 @@ final class RoleTransitions {
         }
     }
 
-    /** A node that a dozing group relies on has fallen silent. */
+    /** A node that this quiescent group relies on has fallen silent. */
     void silent(String node, long since, long now) {
         if (leadership != null) {
             leadership.silent(node, since, now);
@@ -113,7 +113,7 @@ final class RoleTransitions {
         }
     }
 
-    /** The process of another node is gone. With leases its leader may have promised that nobody votes for T. */
+    /** Another node's process is down. Ignored with leases, since a lease relies on no node voting for T. */
     void gone(String node, long now) {
         if (leadership != null || state.settings.leases()) {
             return;
@@ -121,7 +121,7 @@ final class RoleTransitions {
         long turnAt = leaderTracker.gone(node, now);
         Campaign own = campaign;
         if (Deadline.due(turnAt, now) && own != null && own.role() == Role.PRE_CANDIDATE) {
-            // Who refused it may know by now that the leader is gone.
+            // Voters that refused the pre-vote may know by now that the leader is down.
             own.askAgain(state);
         } else if (Deadline.due(turnAt, now)) {
             stand(now);
@@ -130,28 +130,28 @@ final class RoleTransitions {
         }
     }
 
-    /** The other nodes of which it matters whether their processes are gone. */
+    /** The other nodes whose processes are monitored. */
     List<String> near() {
         return near;
     }
 
-    /** This node's Log or Machine has answered. */
+    /** Log or Machine has answered a health probe. */
     void pulsed(long now) {
         if (leadership != null) {
             leadership.pulsed(now);
         }
     }
 
-    /** This node is being stopped: it hands leadership over, and stands for election no more. */
+    /** This node is shutting down: it transfers leadership and no longer campaigns. */
     void retire(long now) {
         state.retiring = true;
         if (leadership != null) {
             leadership.retire(now);
             return;
         }
-        leaderTracker.rouse(now);
+        leaderTracker.leaveQuiescence(now);
         campaign = null;
-        become("this node is being stopped");
+        become("this node is shutting down");
         state.emit(new Effect.Relieved());
     }
 
@@ -166,7 +166,7 @@ final class RoleTransitions {
         }
     }
 
-    /** When a leader looks for its majority, and everyone else stands for election. */
+    /** When a leader checks its quorum, or any other role starts an election. */
     long deadline() {
         return leadership == null ? state.timer.deadline() : leadership.quorumCheckAt();
     }
@@ -175,14 +175,15 @@ final class RoleTransitions {
         if (leadership == null) {
             stand(now);
         } else if (!leadership.hasQuorum(now)) {
-            stepDown(leadership, "no majority has answered within the election time-out", now);
+            stepDown(leadership, "no majority has answered within the election timeout", now);
         }
     }
 
     View view(long now) {
         String leader = leaderTracker.leader();
-        String why =
-                leader != null ? null : NoLeaderReason.say(state, contacts, campaign, voteHandler.inGrace(now), now);
+        String why = leader != null
+                ? null
+                : NoLeaderReason.describe(state, contacts, campaign, voteHandler.inGrace(now), now);
         List<Heard> others = leadership == null ? List.of() : leadership.heard(now);
         return new View(role(), state.term(), leader, why, state.stalls.health(now), others);
     }
@@ -196,7 +197,7 @@ final class RoleTransitions {
         state.fence(new FencePurpose.VoteOf(from, request), now);
     }
 
-    /** Somebody answers this node's candidacy. An answer to another term, or to none, is not counted. */
+    /** Counts a reply to this node's campaign, unless it is a refusal or belongs to another term or campaign. */
     private void agreed(Peer from, Role asked, boolean meant, long now) {
         Campaign own = campaign == null ? null : campaign.as(asked);
         if (own != null && meant) {
@@ -207,7 +208,7 @@ final class RoleTransitions {
 
     private void heartbeat(Peer from, ElectionRpc.Heartbeat heartbeat, long now) {
         if (heartbeat.term() < state.term()) {
-            // Its sender may lead a later term by now, whose rounds began anew: it answers none of those.
+            // The sender may lead a later term by now, with new round numbers. Round 0 confirms none of them.
             state.reply(from, leaderTracker.replyTo(new ElectionRpc.Heartbeat(heartbeat.term(), 0), now));
             return;
         }
@@ -224,8 +225,9 @@ final class RoleTransitions {
     }
 
     /**
-     * The leader of exactly this node's term hands over: no pre-vote, and stickiness does not hold (thesis 3.10). Not
-     * if the order is late: by then that leader leads on, and it would cost an election.
+     * The leader of exactly this node's term transfers leadership: pre-vote is skipped, and stickiness does not apply
+     * (thesis 3.10). A late request is ignored, because the leader has given up the transfer by then and the campaign
+     * would cost an election.
      */
     private void campaignNow(Peer from, ElectionRpc.CampaignNow order, boolean raised, long now) {
         if (order.term() < state.term()) {
@@ -235,21 +237,21 @@ final class RoleTransitions {
                 && leadership == null
                 && state.mayStand
                 && leaderTracker.answeredWithinTimeout(order.round(), now)) {
-            run(true, from.node() + " hands over", now);
+            run(true, from.node() + " transfers leadership", now);
         }
     }
 
-    /** Log's position is known behind the fence of the current term: the attempt that waited for it goes on. */
+    /** Continues the attempt that waited for Log's position at the fence of the current term. */
     private void decide(FencePurpose purpose, long attempt, EntryId last, long now) {
         Campaign own = campaign;
         if (purpose instanceof FencePurpose.PreVoteOf asked) {
             if (voteHandler.decide(asked, last, now) && own != null && own.yieldsTo(asked, last, state)) {
                 campaign = null;
-                become(asked.asker().node() + " stands too");
+                become(asked.asker().node() + " is also campaigning");
             }
         } else if (purpose instanceof FencePurpose.VoteOf asked) {
             if (voteHandler.decide(asked, last, now)) {
-                // "granting vote to candidate" is one of the two things that keep a follower from standing (figure 2).
+                // "granting vote to candidate" is one of the two events that reset the election timer (figure 2).
                 state.timer.reset(now);
                 leaderTracker.leaderDown().voted(now);
                 campaign = null;
@@ -258,7 +260,7 @@ final class RoleTransitions {
         } else if (own != null && own.waitsFor(attempt)) {
             if (!state.mayStand) {
                 campaign = null;
-                become("no longer votes");
+                become("this node is no longer a voter");
                 return;
             }
             own.ask(state, last, state.members, now);
@@ -290,12 +292,12 @@ final class RoleTransitions {
         state.cast(state.ballots.current().advancedTo(term), now);
         leaderTracker.forgetLeader(now);
         become("a higher term came from " + source);
-        judgeAnew(now);
+        reevaluateRequests(now);
         return true;
     }
 
-    /** The term has risen while requests waited for the fence of a lower one. */
-    private void judgeAnew(long now) {
+    /** Handles again the requests that were waiting for the fence of a lower term. */
+    private void reevaluateRequests(long now) {
         for (FencePurpose overtaken : state.fences.overtaken()) {
             if (overtaken instanceof FencePurpose.PreVoteOf asked) {
                 voteHandler.asked(asked.asker(), asked.request(), now);
@@ -306,8 +308,8 @@ final class RoleTransitions {
     }
 
     /**
-     * The timer has fired, or nobody leads any more. Only voters campaign, pre-vote first, always; and who was removed
-     * by an entry that is not known to be committed (§6), since it may be the only one that holds that entry and can
+     * Starts a pre-vote, because the timer has fired or the leader is down. Only voters campaign, and nodes whose
+     * removal is not known to be committed (§6): such a node may be the only one that holds the removal entry and can
      * win.
      */
     private void stand(long now) {
@@ -320,7 +322,7 @@ final class RoleTransitions {
         become(
                 leaderTracker.leaderDown().known()
                         ? "the process of the leader is gone"
-                        : "no leader was heard within the election time-out");
+                        : "no leader was heard within the election timeout");
     }
 
     /** "To begin an election, a follower increments its current term and transitions to candidate state" (§5.2). */
@@ -330,7 +332,7 @@ final class RoleTransitions {
         leaderTracker.forgetLeader(now);
         state.timer.reset(now);
         campaign = null;
-        judgeAnew(now);
+        reevaluateRequests(now);
         campaign = Campaign.forVotes(state.fence(new FencePurpose.Run(), now), transfer, now);
         become(why);
     }
@@ -376,7 +378,7 @@ final class RoleTransitions {
         state.mayStand = mayStand;
         state.members = members;
         near = state.settings.leases() ? List.of() : others(members);
-        contacts.meet(members, now);
+        contacts.updateMembers(members, now);
         if (leadership != null) {
             leadership.membersChanged(now);
         }

@@ -3,25 +3,25 @@ package io.murmuration.core.election;
 import io.murmuration.core.model.EntryId;
 
 /**
- * Whether this node's own Log, disk and Machine get on, and what they said last. Mutable. What is kept here goes into
- * heartbeat replies and decides who should rather lead: no vote is decided on it.
+ * Detects stalls of this replica's Log, disk and Machine, and keeps their latest answers to health probes. The results
+ * go into heartbeat replies and trigger leadership transfers, but never decide a vote. Not thread-safe.
  *
- * <p>A stall is a pulse that is unanswered for {@link #STALL_TIMEOUTS} T, or something that waits for so long while
- * nothing moves. Any movement is progress, however slow: a disk that takes 3 T for each write is no stall. Time in
- * which this node neither led nor heard a leader, or stood still, is not counted.
+ * <p>A stall is a probe that stays unanswered for {@link #STALL_TIMEOUTS} T, or work that waits that long without
+ * progress. Any progress counts, however slow: a disk that takes 3 T per write is not stalled. Time in which this node
+ * neither led nor heard a leader, or was paused, is not counted.
  *
- * <p>Each is asked again only when it has answered, so a hung neighbour's mailbox does not fill; and at most each T/20,
- * so that rounds for reads do not become a load.
+ * <p>A component is probed again only after it has answered, so that a hung actor's mailbox does not fill up, and at
+ * most every T/20, so that read rounds add no load.
  */
 final class StallDetector {
-    /** After how many election time-outs something that does not move counts as stalled. */
+    /** How many election timeouts without progress make a stall. */
     static final int STALL_TIMEOUTS = 4;
-    /** After how many the data path to the others does. */
+    /** How many election timeouts without a commit indicate a gray failure of the replication path. */
     static final int GREY_TIMEOUTS = 5;
 
     private final long timeout;
-    private final Asked log = new Asked();
-    private final Asked machine = new Asked();
+    private final Probe log = new Probe();
+    private final Probe machine = new Probe();
     private final Waiting disk = new Waiting();
     private final Waiting fold = new Waiting();
     private final Waiting majority = new Waiting();
@@ -29,16 +29,16 @@ final class StallDetector {
     private long commit;
     private long applied;
     private boolean ever;
-    private long lookedAt;
+    private long checkedAt;
 
-    private static final class Asked {
+    private static final class Probe {
         boolean ever;
         boolean unanswered;
         boolean answered;
         long at;
     }
 
-    /** An index that is to move while something waits behind it. */
+    /** Tracks an index that must advance while work is waiting. */
     private static final class Waiting {
         private boolean waits;
         private long index;
@@ -66,41 +66,41 @@ final class StallDetector {
     }
 
     boolean asksLog(long now) {
-        look(now);
+        discountGap(now);
         return asks(log, now);
     }
 
     boolean asksMachine(long now) {
-        look(now);
+        discountGap(now);
         return asks(machine, now);
     }
 
     void logAnswered(EntryId end, long committed, long durable, long written, long now) {
-        look(now);
+        discountGap(now);
         log.unanswered = false;
         log.answered = true;
         last = end;
         commit = committed;
-        // Also a write that makes no entry durable shows that the disk gets on: those of the entries are behind it.
+        // Any completed write shows progress, even one without entries: their writes are queued after it.
         disk.at(now, written, end.index() > durable);
         fold.at(now, applied, commit > applied);
         majority.at(now, commit, end.index() > commit);
     }
 
     void machineAnswered(long index, long now) {
-        look(now);
+        discountGap(now);
         machine.unanswered = false;
         machine.answered = true;
         applied = index;
         fold.at(now, applied, commit > applied);
     }
 
-    /** Log told its end on another occasion. */
+    /** Records the end of the log, which Log has reported outside a health probe. */
     void lastIs(EntryId end) {
         last = end;
     }
 
-    /** This node begins to lead: until now nobody could commit what waited here. */
+    /** Restarts the commit timer on becoming leader, because this node could not commit anything before. */
     void leads(long now) {
         majority.since = now;
     }
@@ -114,29 +114,29 @@ final class StallDetector {
     }
 
     boolean logHangs(long now) {
-        look(now);
+        discountGap(now);
         return hangs(log, now);
     }
 
     boolean diskHangs(long now) {
-        look(now);
+        discountGap(now);
         return disk.longerThan(STALL_TIMEOUTS * timeout, now);
     }
 
     boolean machineHangs(long now) {
-        look(now);
+        discountGap(now);
         return hangs(machine, now) || fold.longerThan(STALL_TIMEOUTS * timeout, now);
     }
 
-    /** Whether nothing was committed for long although entries wait: only of a leader's. */
+    /** Whether entries have waited too long without a commit. Meaningful only on a leader. */
     boolean nothingCommits(long now) {
-        look(now);
+        discountGap(now);
         return majority.longerThan(GREY_TIMEOUTS * timeout, now);
     }
 
-    /** How long each has kept something waiting. Nothing is changed by being asked. */
+    /** How long each component has kept work waiting. Has no side effects. */
     Health health(long now) {
-        long at = ever && now - lookedAt > timeout ? lookedAt : now;
+        long at = ever && now - checkedAt > timeout ? checkedAt : now;
         return new Health(
                 log.unanswered ? at - log.at : 0,
                 disk.span(at),
@@ -145,15 +145,15 @@ final class StallDetector {
                 majority.span(at));
     }
 
-    /** Whether none of the three hangs. */
+    /** Whether Log, disk and Machine are all free of stalls. */
     boolean healthy(long now) {
         return !logHangs(now) && !diskHangs(now) && !machineHangs(now);
     }
 
     /**
-     * Whether nothing waits anywhere on this node, and both have answered. To be asked before anything else at a
-     * moment: whoever dozes asks seldom, and the time between is not counted, neither against whoever owes an answer
-     * nor towards the next question.
+     * Whether no work is waiting, and Log and Machine have both answered. Call it before the other methods at a given
+     * time: a quiescent group probes rarely, and the gap must count neither against an unanswered probe nor toward the
+     * next probe.
      */
     boolean settled(long now) {
         mayBeAskedAgain(log, now);
@@ -161,38 +161,38 @@ final class StallDetector {
         return !waits() && !owes(log, now) && !owes(machine, now);
     }
 
-    /** Whether something waits for a disk, a majority or the fold, as far as is known. */
+    /** Whether work is known to be waiting for the disk, a majority or the fold. */
     boolean waits() {
         return disk.waits || fold.waits || majority.waits;
     }
 
-    private void mayBeAskedAgain(Asked asked, long now) {
-        if (!asked.unanswered && now - asked.at >= timeout / 20) {
-            asked.ever = false;
+    private void mayBeAskedAgain(Probe probe, long now) {
+        if (!probe.unanswered && now - probe.at >= timeout / 20) {
+            probe.ever = false;
         }
     }
 
-    private boolean owes(Asked asked, long now) {
-        return !asked.answered || (asked.unanswered && now - asked.at >= timeout / 2);
+    private boolean owes(Probe probe, long now) {
+        return !probe.answered || (probe.unanswered && now - probe.at >= timeout / 2);
     }
 
-    private boolean asks(Asked asked, long now) {
-        if (asked.unanswered || (asked.ever && now - asked.at < timeout / 20)) {
+    private boolean asks(Probe probe, long now) {
+        if (probe.unanswered || (probe.ever && now - probe.at < timeout / 20)) {
             return false;
         }
-        asked.ever = true;
-        asked.unanswered = true;
-        asked.at = now;
+        probe.ever = true;
+        probe.unanswered = true;
+        probe.at = now;
         return true;
     }
 
-    private boolean hangs(Asked asked, long now) {
-        return asked.unanswered && now - asked.at >= STALL_TIMEOUTS * timeout;
+    private boolean hangs(Probe probe, long now) {
+        return probe.unanswered && now - probe.at >= STALL_TIMEOUTS * timeout;
     }
 
-    /** Nobody asked for longer than T: no heartbeat came, or this process was paused, and nobody is to blame. */
-    private void look(long now) {
-        long gap = now - lookedAt;
+    /** Discounts a gap of more than T since the last call: no heartbeat arrived, or the process was paused. */
+    private void discountGap(long now) {
+        long gap = now - checkedAt;
         if (ever && gap > timeout) {
             log.at += gap;
             machine.at += gap;
@@ -201,6 +201,6 @@ final class StallDetector {
             majority.since += gap;
         }
         ever = true;
-        lookedAt = now;
+        checkedAt = now;
     }
 }

@@ -8,26 +8,26 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * Who may take over. A voter that was heard within T and is well; whoever is told to campaign without being brought
- * level first must also be able to win without this node's vote, which its disk or its longer log denies: a leader is
- * never thrown out for nobody.
+ * Selects the successor for a leadership transfer among the healthy voters that were heard within T. A successor that
+ * is told to campaign without catching up first must also be able to win without this node's vote, which a stalled disk
+ * or a longer log withholds. A leader is therefore never deposed without a viable successor.
  */
 final class SuccessorRule {
     private SuccessorRule() {}
 
-    /** Whoever of those that are well has the most of the log. */
+    /** The healthy voter with the most up-to-date log. */
     static Optional<Peer> furthest(Collection<VoterStatus> heard) {
         return mostOf(heard.stream().filter(VoterStatus::fit).toList());
     }
 
-    /** The furthest of those that are well and win by the votes of the others alone. */
+    /** The most up-to-date healthy voter that can win without this node's vote. */
     static Optional<Peer> winner(Members members, Collection<VoterStatus> heard) {
         return mostOf(heard.stream()
                 .filter(status -> status.fit() && wins(members, status.last(), heard))
                 .toList());
     }
 
-    /** Of those that are well and have applied more than this, whoever has applied most. */
+    /** The healthy voter with the highest applied index above {@code applied}. */
     static Optional<Peer> appliedMore(long applied, Collection<VoterStatus> heard) {
         return heard.stream()
                 .filter(status -> status.fit() && status.said().applied() > applied)
@@ -35,7 +35,7 @@ final class SuccessorRule {
                 .map(VoterStatus::peer);
     }
 
-    /** Of those that are well, level and of a higher priority than this, whoever has the highest. */
+    /** The healthy voter with the highest priority above {@code priority} whose log reaches {@code level}. */
     static Optional<Peer> preferred(int priority, long level, Collection<VoterStatus> heard) {
         return heard.stream()
                 .filter(status -> status.fit()

@@ -10,17 +10,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's ballot: decided in memory at once, told to others only when it is durable. Mutable.
+ * Holds this node's term and vote, which change in memory immediately but are sent only once durable. Not thread-safe.
  *
- * <p>Guarantees that ballots only move forward, that term and vote are one record, and that no answer of a term leaves
- * before that term (for a granted vote: that vote) is on disk (figure 2: "updated on stable storage before
- * responding").
+ * <p>Guarantees that they only move forward, that they are stored as one record, and that no reply is sent before its
+ * term (for a granted vote: that vote) is on disk (figure 2: "updated on stable storage before responding").
  */
 final class TermAndVote {
-    /** Local time-outs mean "stop loudly". */
-    static final long PATIENCE_NANOS = 60_000_000_000L;
+    /** How long the Store or Log may take to answer before the replica stops with an error. */
+    static final long LOCAL_TIMEOUT_NANOS = 60_000_000_000L;
 
-    /** Answers that wait for the disk; more are lost, as any message may be. */
+    /** The most replies that wait for the disk. Further ones are dropped, as any message may be. */
     private static final int HELD_MAX = 1_024;
 
     private record Pending(long sequence, long since) {}
@@ -30,11 +29,10 @@ final class TermAndVote {
     private final List<Pending> pending = new ArrayList<>();
     private final List<Held> held = new ArrayList<>();
     private Ballot current;
-    private long handed;
+    private long submitted;
     private long durable;
     private long termSequence;
 
-    /** Starts with what the journal said. */
     TermAndVote(Ballot recovered) {
         this.current = recovered;
     }
@@ -47,37 +45,38 @@ final class TermAndVote {
         return current.term();
     }
 
-    /** Whether the current term is on disk; its vote may still be on the way. */
+    /** Whether the current term is on disk. Its vote may still be in flight. */
     boolean termIsDurable() {
         return termSequence <= durable;
     }
 
-    /** Whether all that was decided is on disk. */
+    /** Whether no write is in flight. */
     boolean settled() {
         return pending.isEmpty();
     }
 
-    /** Decides: from now on this is the ballot in memory, and the effect makes it durable. */
+    /** Changes the term and vote in memory, and returns the effect that persists them. */
     Effect change(Ballot next, long now) {
         boolean raised = next.term() > current.term();
         boolean cast = next.term() == current.term() && current.votedFor() == null && next.votedFor() != null;
         if (!raised && !cast) {
-            throw new InvariantViolation("A ballot only moves forward: " + next + " cannot follow " + current + ".");
+            throw new InvariantViolation(
+                    "The term and vote only move forward: " + next + " cannot follow " + current + ".");
         }
         current = next;
-        handed++;
+        submitted++;
         if (raised) {
-            termSequence = handed;
+            termSequence = submitted;
         }
-        pending.add(new Pending(handed, now));
-        return new Effect.Persist(handed, next);
+        pending.add(new Pending(submitted, now));
+        return new Effect.Persist(submitted, next);
     }
 
-    /** This write and all before it are durable: what waited for them may leave. */
+    /** Marks this write and all earlier ones durable, and returns the effects that waited for them. */
     List<Effect> written(long sequence) {
-        if (sequence > handed) {
-            throw new InvariantViolation(
-                    "The Store says that write " + sequence + " is durable, but only " + handed + " were handed over.");
+        if (sequence > submitted) {
+            throw new InvariantViolation("The Store reports that write " + sequence + " is durable, but only "
+                    + submitted + " were submitted.");
         }
         durable = Math.max(durable, sequence);
         pending.removeIf(write -> write.sequence() <= durable);
@@ -92,16 +91,16 @@ final class TermAndVote {
         return released;
     }
 
-    /** The effect if it may leave now; else null, and {@link #written} returns it when the current term is durable. */
+    /** The effect if the current term is durable. Otherwise null, and {@link #written} returns it later. */
     @Nullable
     Effect onceTermIsDurable(Effect effect) {
         return onceDurable(termSequence, effect);
     }
 
-    /** The effect if it may leave now; else null, and {@link #written} returns it when the current vote is durable. */
+    /** The effect if the current vote is durable. Otherwise null, and {@link #written} returns it later. */
     @Nullable
     Effect onceVoteIsDurable(Effect effect) {
-        return onceDurable(handed, effect);
+        return onceDurable(submitted, effect);
     }
 
     private @Nullable Effect onceDurable(long sequence, Effect effect) {
@@ -114,18 +113,18 @@ final class TermAndVote {
         return null;
     }
 
-    /** When {@link #checkPatience} is due. */
-    long patience() {
-        return pending.isEmpty() ? Deadline.NEVER : pending.get(0).since() + PATIENCE_NANOS;
+    /** When {@link #checkTimeout} is due. */
+    long timeoutAt() {
+        return pending.isEmpty() ? Deadline.NEVER : pending.get(0).since() + LOCAL_TIMEOUT_NANOS;
     }
 
-    /** Stops loudly if the disk no longer answers; after a pause of this whole process it is given its time anew. */
-    void checkPatience(long slack, long now) {
-        if (Deadline.missed(patience(), now, slack)) {
+    /** Throws if the disk no longer answers. After a pause of the whole process, the timeout restarts instead. */
+    void checkTimeout(long slack, long now) {
+        if (Deadline.missed(timeoutAt(), now, slack)) {
             pending.replaceAll(write -> new Pending(write.sequence(), now));
-        } else if (Deadline.due(patience(), now)) {
-            throw new LostPatience("The ballot " + current + " was handed to the Store and is not durable after "
-                    + "60 s; the replica stops. Look at the disk of this node.");
+        } else if (Deadline.due(timeoutAt(), now)) {
+            throw new LostPatience("The term and vote " + current + " are not durable 60 s after they were submitted"
+                    + " to the Store; the replica stops. Check this node's disk.");
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.murmuration.core.election;
 
 /**
- * How long this node, of its own accord, hands leadership over to nobody: "at most one handover in 10 x T", whatever
- * the cause and across terms. Mutable. Orders of operators do not ask it.
+ * Limits this node to one automatic leadership transfer per 10 T, whatever the cause and across terms. Transfers that
+ * an operator requests are exempt. Not thread-safe.
  */
 final class TransferCooldown {
-    /** In election time-outs. */
+    /** In election timeouts. */
     static final int TIMEOUTS = 10;
 
     private boolean ever;

@@ -10,20 +10,20 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is to lead after this leader, and when (thesis 3.10). Mutable, one for each leadership.
+ * Decides when to transfer leadership, and to which voter (thesis 3.10). One per leadership. Not thread-safe.
  *
- * <p>Log brings the successor level first, so that nothing is lost, unless it is Log or its disk that hangs. Then, and
- * if nothing reaches a majority, the successor is told to campaign as it is. If there is nobody who could win, this
- * node stays: a hung leader is better than none.
+ * <p>Log normally catches the successor up first, so that no entry is lost. If Log or its disk is stalled, or no
+ * entries reach a majority, the successor is told to campaign with the log that it has. If no voter could win, this
+ * node remains leader: a stalled leader is better than none.
  */
 final class TransferCoordinator {
     private final ElectionState state;
     private final LongFunction<Collection<VoterStatus>> voters;
     private final Lease lease;
     private final PriorityTransfer preference;
-    /** Who is to take over, from the moment when Log, or the node itself, is told. */
+    /** The chosen successor, from the time when Log or the successor itself is told. */
     private @Nullable Peer successor;
-    /** Whether it is told to campaign, again and again. */
+    /** Whether {@code CampaignNow} is being sent to the successor. */
     private boolean campaigns;
 
     private boolean preferred;
@@ -32,26 +32,26 @@ final class TransferCoordinator {
     private boolean greyReported;
     private long until;
     private long tellAt;
-    private long lookAt;
+    private long checkAt;
 
     /**
-     * @param voters the other voters that were heard within T, at a moment
-     * @param lease ends when somebody is told to campaign
+     * @param voters returns the other voters that were heard within T of a given time
+     * @param lease is given up when the successor is told to campaign
      */
     TransferCoordinator(ElectionState state, LongFunction<Collection<VoterStatus>> voters, Lease lease, long now) {
         this.state = state;
         this.voters = voters;
         this.lease = lease;
         this.preference = new PriorityTransfer(state, now);
-        this.lookAt = now;
+        this.checkAt = now;
     }
 
-    /** Looks whether somebody else should lead, or is to be told again. As cheap as rounds for reads are frequent. */
-    void look(long now) {
-        if (now - lookAt < 0) {
+    /** Starts, repeats or abandons a transfer as needed. Does so at most every T/20, since rounds can be frequent. */
+    void check(long now) {
+        if (now - checkAt < 0) {
             return;
         }
-        lookAt = now + state.timeout / 20;
+        checkAt = now + state.timeout / 20;
         if (successor != null && now - until >= 0) {
             failed(now);
         }
@@ -60,22 +60,22 @@ final class TransferCoordinator {
             return;
         }
         Collection<VoterStatus> heard = voters.apply(now);
-        if (resignsUnlevelled(heard, now) || successor != null) {
+        if (transferWithoutCatchUp(heard, now) || successor != null) {
             return;
         }
         if (leaving) {
             leave(heard, now);
         } else {
-            resignsLevelled(heard, now);
+            transferAfterCatchUp(heard, now);
         }
     }
 
-    /** Whether nobody is to take over. */
-    boolean isAtEase() {
+    /** Whether no transfer is in progress or pending. */
+    boolean isIdle() {
         return successor == null && !leaving;
     }
 
-    /** Log says something about a hand-over. */
+    /** Handles Log's step in a transfer. */
     void step(HandOverStep step, long now) {
         if (step instanceof HandOverStep.Wanted wanted) {
             wanted(wanted.to(), now);
@@ -86,7 +86,7 @@ final class TransferCoordinator {
         }
     }
 
-    /** This node is being stopped: whoever is best suited takes over, if there is anybody. */
+    /** This node is shutting down: transfers leadership to the best successor, if there is one. */
     void retire(long now) {
         leaving = true;
         if (successor == null) {
@@ -96,8 +96,8 @@ final class TransferCoordinator {
 
     private void wanted(@Nullable String to, long now) {
         if (successor != null) {
-            answer(new HandOverStep.Nobody("One hand-over at a time: leadership is being handed to " + successor.node()
-                    + "; order again when that is over."));
+            answer(new HandOverStep.Nobody("A leadership transfer to " + successor.node()
+                    + " is already in progress. Retry when it has finished."));
             return;
         }
         Collection<VoterStatus> heard = voters.apply(now);
@@ -109,19 +109,21 @@ final class TransferCoordinator {
         if (chosen.isPresent()) {
             choose(chosen.get(), now);
         } else {
-            answer(new HandOverStep.Nobody(nobody(to, heard)));
+            answer(new HandOverStep.Nobody(noSuccessorReason(to, heard)));
         }
     }
 
-    private static String nobody(@Nullable String to, Collection<VoterStatus> heard) {
+    private static String noSuccessorReason(@Nullable String to, Collection<VoterStatus> heard) {
         if (to == null) {
-            return "No other voter answers heartbeats and is well, so none can lead. Start another, and order again.";
+            return "No other voter is healthy and answers heartbeats, so none can lead. Start another voter and retry.";
         }
-        boolean ill = heard.stream().anyMatch(status -> status.peer().node().equals(to));
-        return ill
-                ? to + " says that it is being stopped, or that its own disk, Log or fold hangs, so it should not lead."
-                        + " Look there, or name another."
-                : to + " does not answer heartbeats, so it cannot lead. Look whether it runs, or name another.";
+        boolean unhealthy =
+                heard.stream().anyMatch(status -> status.peer().node().equals(to));
+        return unhealthy
+                ? to + " reports that it is shutting down, or that its disk, Log or fold is stalled, so it should not"
+                        + " lead. Check that node, or choose another voter."
+                : to + " does not answer heartbeats, so it cannot lead. Check that it is running, or choose another"
+                        + " voter.";
     }
 
     private void leave(Collection<VoterStatus> heard, long now) {
@@ -129,8 +131,8 @@ final class TransferCoordinator {
                 .ifPresentOrElse(best -> choose(best, now), () -> state.emit(new Effect.Relieved()));
     }
 
-    /** Log, its disk, or the way to the others hangs: the successor campaigns as it is. */
-    private boolean resignsUnlevelled(Collection<VoterStatus> heard, long now) {
+    /** If Log, its disk or replication is stalled, tells a successor to campaign without catching up. */
+    private boolean transferWithoutCatchUp(Collection<VoterStatus> heard, long now) {
         boolean log = state.stalls.logHangs(now);
         boolean disk = state.stalls.diskHangs(now);
         boolean grey = !greyReported && state.stalls.nothingCommits(now) && majorityAnswers(heard);
@@ -144,11 +146,11 @@ final class TransferCoordinator {
         if (grey && !log && !disk) {
             greyReported = true;
             state.warn("Entries have waited for a majority for " + millis(StallDetector.GREY_TIMEOUTS)
-                    + " ms although a majority answers heartbeats: look at the disks of the others, and at the"
-                    + " connections that carry the log. " + whoTakesOver(winner));
+                    + " ms although a majority answers heartbeats. Check the followers' disks and the connections"
+                    + " that carry the log. " + whoTakesOver(winner));
         } else {
             reportStuck((log ? "This node's Log has not answered for " : "This node's disk has finished no write for ")
-                    + millis(StallDetector.STALL_TIMEOUTS) + " ms: look at its disk. " + whoTakesOver(winner));
+                    + millis(StallDetector.STALL_TIMEOUTS) + " ms. Check this node's disk. " + whoTakesOver(winner));
         }
         if (winner == null) {
             return false;
@@ -158,10 +160,10 @@ final class TransferCoordinator {
         return true;
     }
 
-    /** The fold hangs, or somebody else should rather lead. */
-    private void resignsLevelled(Collection<VoterStatus> heard, long now) {
+    /** Starts a regular transfer if the fold is stalled or a voter has a higher priority. */
+    private void transferAfterCatchUp(Collection<VoterStatus> heard, long now) {
         boolean hangs = state.stalls.machineHangs(now);
-        Peer rather = preference.now(heard, now).orElse(null);
+        Peer higherPriority = preference.now(heard, now).orElse(null);
         if (state.cooldown.lasts(now)) {
             return;
         }
@@ -169,15 +171,15 @@ final class TransferCoordinator {
             Peer ahead =
                     SuccessorRule.appliedMore(state.stalls.applied(), heard).orElse(null);
             reportStuck("This node has applied no command for " + millis(StallDetector.STALL_TIMEOUTS)
-                    + " ms: look whether its fold, or a query, hangs. " + whoTakesOver(ahead));
+                    + " ms. Check whether its fold or a query hangs. " + whoTakesOver(ahead));
             if (ahead != null) {
                 state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);
                 choose(ahead, now);
             }
-        } else if (rather != null) {
+        } else if (higherPriority != null) {
             state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);
             preferred = true;
-            choose(rather, now);
+            choose(higherPriority, now);
         } else if (state.stalls.healthy(now)) {
             stuckReported = false;
         }
@@ -192,11 +194,11 @@ final class TransferCoordinator {
 
     private static String whoTakesOver(@Nullable Peer successor) {
         return successor == null
-                ? "Nobody who could take over is well, so this node leads on."
-                : successor.node() + " is to lead.";
+                ? "No healthy voter can take over, so this node remains leader."
+                : "Transferring leadership to " + successor.node() + ".";
     }
 
-    /** Once for each stall, whatever comes of it. */
+    /** Warns once per stall, whether or not a transfer follows. */
     private void reportStuck(String what) {
         if (!stuckReported) {
             stuckReported = true;
@@ -222,7 +224,7 @@ final class TransferCoordinator {
         tell(now);
     }
 
-    /** It may be lost, so it is said each T/10 until a higher term answers. */
+    /** The message may be lost, so it is repeated every T/10 until a higher term arrives. */
     private void tell(long now) {
         Peer to = successor;
         if (to != null && now - tellAt >= 0) {
@@ -235,7 +237,7 @@ final class TransferCoordinator {
         }
     }
 
-    /** It did not take over: this node leads on. */
+    /** The successor did not take over, so this node remains leader. */
     private void failed(long now) {
         if (preferred) {
             preference.failed(now);

@@ -4,14 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an {@link Election} knows at one moment.
+ * The state of an {@link Election} at one moment.
  *
  * @param role the role
  * @param term the current term
  * @param leader the node that leads, or null if none is known
- * @param whyNoLeader a sentence if no leader is known, else null
- * @param health how this node's own parts get on
- * @param others while leading: what heartbeats tell of the others; else empty
+ * @param whyNoLeader an explanation if no leader is known, otherwise null
+ * @param health the health of this replica's components
+ * @param others on a leader, the status of the other members; otherwise empty
  */
 public record View(
         Role role,

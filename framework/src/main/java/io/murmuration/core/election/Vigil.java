@@ -11,25 +11,25 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of the other nodes that this node's dozing groups rely on are heard. Mutable, one for a node, for one thread.
+ * Monitors the nodes that this node's quiescent groups rely on. One per node. Not thread-safe.
  *
- * <p>A group that relies on a node is told once that it fell silent, was restarted, or no longer has the group, and
- * relies on it no more; it is told so late at most that nobody had a reason yet to stand for election. Nothing but
- * waiting depends on it: no vote, no read and no lease counts what is seen here.
+ * <p>When such a node falls silent, restarts or no longer hosts the group, the group is notified once and stops relying
+ * on it. The notification arrives before any replica has a reason to start an election. It affects only timing: no
+ * vote, read or lease depends on it.
  */
 public final class Vigil {
     private final long timeout;
     private final TreeMap<String, Watched> watched = new TreeMap<>();
-    /** In which life of its process each node was heard last, also while nobody relies on it. */
-    private final TreeMap<String, UUID> lives = new TreeMap<>();
-    /** By group, the nodes that said last that they do not have it any more. */
+    /** The last seen process instance of each node, including nodes that no group relies on. */
+    private final TreeMap<String, UUID> instances = new TreeMap<>();
+    /** By group, the nodes that last reported that they no longer host it. */
     private final TreeMap<String, Set<String>> gone = new TreeMap<>();
 
     /**
-     * A group is to be told that a node it relied on has fallen silent.
+     * Notifies a group that a node it relied on has fallen silent.
      *
      * @param group the group's name
-     * @param node the node's
+     * @param node the node's name
      * @param since when it was last heard, in nanoseconds
      */
     public record Silent(String group, String node, long since) {}
@@ -44,7 +44,7 @@ public final class Vigil {
     }
 
     /**
-     * A Vigil over nobody.
+     * Creates an instance that monitors no nodes yet.
      *
      * @param timeout T in nanoseconds
      */
@@ -53,12 +53,12 @@ public final class Vigil {
     }
 
     /**
-     * A group relies on these nodes from now on, and on no others.
+     * Replaces the set of nodes that a group relies on.
      *
      * @param group its name
-     * @param nodes the nodes; empty if it is awake
+     * @param nodes the nodes; empty if the group is active
      * @param now nanoseconds on a monotonic clock
-     * @return who is to be told at once: a node's word that it has the group no more came before the group fell asleep
+     * @return notifications for the nodes that had already reported that they no longer host the group
      */
     public List<Silent> rely(String group, Collection<String> nodes, long now) {
         watched.forEach((node, those) -> {
@@ -76,10 +76,10 @@ public final class Vigil {
     }
 
     /**
-     * Another node has said something for a group: it has it.
+     * Another node has sent a message for a group, so it hosts that group.
      *
      * @param node the node's name
-     * @param group the group's
+     * @param group the group's name
      */
     public void speaks(String node, String group) {
         Set<String> without = gone.get(group);
@@ -89,14 +89,14 @@ public final class Vigil {
     }
 
     /**
-     * A group has ended on this node.
+     * A group has stopped on this node.
      *
      * @param group its name
-     * @return the nodes that are to be told since they may rely on this one: also one on which the group has fallen
-     *     asleep a moment earlier than here
+     * @return the nodes to notify because they may rely on this one, including any on which the group became quiescent
+     *     slightly earlier than here
      */
     public List<String> ended(String group) {
-        Set<String> nodes = new TreeSet<>(lives.keySet());
+        Set<String> nodes = new TreeSet<>(instances.keySet());
         watched.forEach((node, those) -> {
             if (those.groups.remove(group)) {
                 nodes.add(node);
@@ -109,12 +109,12 @@ public final class Vigil {
     /**
      * Another node was heard.
      *
-     * @param node the node in this life of its process
-     * @param now nanoseconds
-     * @return who is to be told, since it has lived through a restart that the groups do not know of
+     * @param node the node with the id of its process instance
+     * @param now the monotonic clock in nanoseconds
+     * @return the notifications, if the node has restarted since it was last heard
      */
     public List<Silent> heard(Peer node, long now) {
-        @Nullable UUID before = lives.put(node.node(), node.incarnation());
+        @Nullable UUID before = instances.put(node.node(), node.incarnation());
         Watched those = watched.get(node.node());
         if (those == null) {
             return List.of();
@@ -125,12 +125,12 @@ public final class Vigil {
     }
 
     /**
-     * Another node no longer has a group.
+     * Another node no longer hosts a group.
      *
      * @param node the node's name
-     * @param group the group's
-     * @param now nanoseconds
-     * @return who is to be told
+     * @param group the group's name
+     * @param now the monotonic clock in nanoseconds
+     * @return the notifications
      */
     public List<Silent> left(String node, String group, long now) {
         gone.computeIfAbsent(group, name -> new TreeSet<>()).add(node);
@@ -143,7 +143,7 @@ public final class Vigil {
     }
 
     /**
-     * While groups rely on nodes, each says so often that it is there, and looks around.
+     * The interval at which a node with quiescent groups sends liveness messages and calls {@link #look}.
      *
      * @return nanoseconds
      */
@@ -152,11 +152,11 @@ public final class Vigil {
     }
 
     /**
-     * Looks who has not been heard for three {@link #interval}s: early enough for a leader to be heard itself before T
-     * has passed.
+     * Finds the nodes that have been silent for three {@link #interval}s. That is early enough for a leader to resume
+     * its heartbeats before T has passed.
      *
-     * @param now nanoseconds
-     * @return who is to be told
+     * @param now the monotonic clock in nanoseconds
+     * @return the notifications
      */
     public List<Silent> look(long now) {
         List<Silent> silent = new ArrayList<>();
@@ -172,7 +172,7 @@ public final class Vigil {
     }
 
     /**
-     * The nodes that some group relies on, and which are to hear that this one is there.
+     * The nodes that some group relies on. They receive this node's liveness messages.
      *
      * @return their names
      */

@@ -9,12 +9,11 @@ import io.murmuration.core.model.Peer;
 import java.util.function.BooleanSupplier;
 
 /**
- * What others ask of this node: pre-votes (thesis 9.6) and votes (§5.2, §5.4.1). Mutable through its desk only. A
- * request is judged by its term alone, whoever sends it; candidates and pre-candidates grant like followers.
+ * Answers requests for pre-votes (thesis 9.6) and votes (§5.2, §5.4.1). It checks a request's term, not whether the
+ * sender is a member. Candidates and pre-candidates grant like followers. Not thread-safe.
  *
- * <p>A request is judged twice: when it comes (what can be refused then is refused and changes nothing), and, behind
- * its own fence, when Log has told its position. What happened in between counts: a leader heard, a vote given, a term
- * adopted.
+ * <p>A request is evaluated twice: on arrival, when a refusal changes no state, and after its own fence, when Log has
+ * reported its position. A leader heard, a vote cast or a term adopted in between counts.
  */
 final class VoteHandler {
     private final ElectionState state;
@@ -36,8 +35,8 @@ final class VoteHandler {
     }
 
     /**
-     * A pre-vote comes: refused at once, or decided behind a fence of this node's own term. Changes neither ballot nor
-     * timer.
+     * Refuses a pre-vote request immediately, or defers it until a fence at this node's own term is answered. Changes
+     * neither the term and vote nor the timer.
      */
     void asked(Peer from, PreVote request, long now) {
         if (request.term() <= state.term() || refuses(now, false)) {
@@ -48,9 +47,9 @@ final class VoteHandler {
     }
 
     /**
-     * Log has told its position: would this node vote for the asker?
+     * Decides a pre-vote request after Log has reported its position.
      *
-     * @return whether it would
+     * @return whether the pre-vote was granted
      */
     boolean decide(FencePurpose.PreVoteOf asked, EntryId ownLast, long now) {
         PreVote request = asked.request();
@@ -59,12 +58,13 @@ final class VoteHandler {
         if (granted) {
             leaderTracker.leaderDown().preVoted(now);
         }
-        // Not before the vote of this term: who hears first that it may go on would not wait for that.
+        // Wait for this term's vote to be durable. A requester that got the pre-vote first would start a new
+        // term instead of waiting for that vote.
         state.replyVote(asked.asker(), new PreVoteReply(state.term(), request.term(), granted));
         return granted;
     }
 
-    /** Whether a request for a vote is answered with a refusal now, before its term is looked at or adopted. */
+    /** Whether a vote request is refused on arrival, without adopting its term. */
     boolean refusesAtOnce(RequestVote request, long now) {
         return request.term() < state.term() || refuses(now, request.transfer());
     }
@@ -74,8 +74,8 @@ final class VoteHandler {
     }
 
     /**
-     * Log has told its position behind the fence of the request's term: decide, and change the ballot in memory at
-     * once; the reply waits for the disk.
+     * Decides a vote request after Log has reported its position at the fence of the request's term. The vote changes
+     * in memory immediately, and the reply waits for the disk.
      *
      * @return whether the vote was granted
      */
@@ -96,8 +96,9 @@ final class VoteHandler {
     }
 
     /**
-     * Rule 10: a voter that was restarted has forgotten what it promised to the last leader's lease, so it keeps silent
-     * for one election time-out. Who is the only voter by members that are not committed has made that promise too.
+     * Whether this node restarted less than T ago. It has forgotten its promise to the last leader's lease, so it
+     * grants nothing for one election timeout (F4). That includes the sole voter of an uncommitted configuration, which
+     * may have made the same promise.
      */
     boolean inGrace(long now) {
         return restarted && now - startedAt < state.timeout;

@@ -5,14 +5,14 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Peer;
 
 /**
- * How a leader sees another voter that it has heard within T.
+ * The leader's view of another voter that it has heard within T.
  *
- * @param peer who
- * @param said what it said last
- * @param stays whether it is to vote when a change of members that is under way is done
+ * @param peer the voter
+ * @param said its latest heartbeat reply
+ * @param stays whether it remains a voter after any membership change in progress
  */
 record VoterStatus(Peer peer, HeartbeatReply said, boolean stays) {
-    /** Whether it may lead. */
+    /** Whether it is eligible as a successor. */
     boolean fit() {
         return stays && said.healthy();
     }

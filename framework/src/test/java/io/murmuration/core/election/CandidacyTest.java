@@ -459,7 +459,7 @@ final class CandidacyTest {
         Rig log = Rig.unopened(THREE, Ballot.NONE, EntryId.NONE);
         log.election.start(log.now);
 
-        assertStopsAfterAMinute(disk, "The ballot");
+        assertStopsAfterAMinute(disk, "The term and vote");
         assertStopsAfterAMinute(log, "Log has not answered");
     }
 
@@ -472,7 +472,7 @@ final class CandidacyTest {
         rig.election.wake(rig.now);
 
         assertThat(rig.term()).isEqualTo(4);
-        assertStopsAfterAMinute(rig, "The ballot");
+        assertStopsAfterAMinute(rig, "The term and vote");
     }
 
     private static void assertStopsAfterAMinute(Rig rig, String words) {

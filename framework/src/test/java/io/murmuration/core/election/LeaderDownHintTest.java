@@ -191,7 +191,7 @@ final class LeaderDownHintTest {
         List<Effect> later = rig.runsFor(T.multipliedBy(2));
 
         assertThat(later)
-                .contains(new Effect.Became(Role.PRE_CANDIDATE, 4, "no leader was heard within the election time-out"));
+                .contains(new Effect.Became(Role.PRE_CANDIDATE, 4, "no leader was heard within the election timeout"));
     }
 
     @Test

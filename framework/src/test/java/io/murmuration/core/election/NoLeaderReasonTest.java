@@ -41,10 +41,10 @@ final class NoLeaderReasonTest {
     void countsVotesWhileAnElectionIsGoingOn() {
         Rig rig = Rig.of(THREE);
         rig.settle(rig.timerFires());
-        assertThat(why(rig)).isEqualTo("An election is going on: 1 of 2 pre-votes.");
+        assertThat(why(rig)).isEqualTo("An election is in progress: 1 of 2 pre-votes.");
 
         rig.receivesAndSettles(N2, new PreVoteReply(0, 1, true));
-        assertThat(why(rig)).isEqualTo("An election is going on: 1 of 2 votes.");
+        assertThat(why(rig)).isEqualTo("An election is in progress: 1 of 2 votes.");
 
         rig.receives(N3, new VoteReply(1, true));
         assertThat(why(rig)).isNull();
@@ -59,12 +59,13 @@ final class NoLeaderReasonTest {
         Rig learner = Rig.of(new Members(List.of(N2, N3), List.of(), List.of(N1)));
         Rig nobody = Rig.of(new Members(List.of(), List.of(), List.of(N1)));
 
-        assertThat(why(unopened)).isEqualTo("This node has just started, and its log has not told the members yet.");
+        assertThat(why(unopened))
+                .isEqualTo("This node has just started, and its log has not reported the members" + " yet.");
         assertThat(why(restarted))
-                .isEqualTo("This node was restarted and waits for one election time-out before it votes.");
+                .isEqualTo("This node was restarted and waits for one election timeout before it votes.");
         assertThat(why(fresh))
-                .isEqualTo("No leader is known; this node will stand for election if none is heard soon.");
-        assertThat(why(learner)).isEqualTo("This node does not vote, and no leader has told it of itself yet.");
-        assertThat(why(nobody)).isEqualTo("The group has no voter, so nobody can be elected.");
+                .isEqualTo("No leader is known; this node will start an election unless it hears from one soon.");
+        assertThat(why(learner)).isEqualTo("This node does not vote, and no leader has contacted it yet.");
+        assertThat(why(nobody)).isEqualTo("The group has no voters, so no leader can be elected.");
     }
 }

@@ -114,11 +114,11 @@ final class TransferCoordinatorTest {
 
         assertThat(ill)
                 .containsExactly(says(new Nobody(
-                        "n3 says that it is being stopped, or that its own disk, Log or fold hangs, so it should not"
-                                + " lead. Look there, or name another.")));
+                        "n3 reports that it is shutting down, or that its disk, Log or fold is stalled, so it should"
+                                + " not lead. Check that node, or choose another voter.")));
         assertThat(silent)
-                .containsExactly(says(new Nobody("n2 does not answer heartbeats, so it cannot lead. Look whether it"
-                        + " runs, or name another.")));
+                .containsExactly(says(new Nobody("n2 does not answer heartbeats, so it cannot lead. Check that it is"
+                        + " running, or choose another voter.")));
         assertThat(best).hasSize(1);
         assertThat(((Effect.HandOver) best.get(0)).step()).isInstanceOf(Nobody.class);
     }
@@ -129,8 +129,8 @@ final class TransferCoordinatorTest {
 
         assertThat(step(new Wanted(null))).containsExactly(says(new Chosen(N2)));
         assertThat(step(new Wanted("n3")))
-                .containsExactly(says(new Nobody("One hand-over at a time: leadership is being handed to n2; order"
-                        + " again when that is over.")));
+                .containsExactly(says(new Nobody(
+                        "A leadership transfer to n2 is already in progress. Retry when it" + " has finished.")));
     }
 
     @Test
@@ -154,7 +154,8 @@ final class TransferCoordinatorTest {
         assertThat(hung.only(Effect.HandOver.class)).isEmpty();
         assertThat(hung.only(Effect.Warn.class))
                 .containsExactly(new Effect.Warn(
-                        "This node's Log has not answered for 2000 ms: look at its disk. n2 is to lead."));
+                        "This node's Log has not answered for 2000 ms. Check this node's disk. Transferring"
+                                + " leadership to n2."));
     }
 
     @Test
@@ -167,8 +168,8 @@ final class TransferCoordinatorTest {
         assertThat(rig.role()).isEqualTo(Role.LEADER);
         assertThat(hung.only(Effect.Warn.class))
                 .containsExactly(
-                        new Effect.Warn("This node's Log has not answered for 2000 ms: look at its disk. Nobody"
-                                + " who could take over is well, so this node leads on."));
+                        new Effect.Warn("This node's Log has not answered for 2000 ms. Check this node's disk. No"
+                                + " healthy voter can take over, so this node remains leader."));
     }
 
     @Test
@@ -247,8 +248,8 @@ final class TransferCoordinatorTest {
         assertThat(told).isNotEmpty().hasSizeLessThanOrEqualTo(11);
         assertThat(grey.only(Effect.Warn.class))
                 .containsExactly(new Effect.Warn("Entries have waited for a majority for 2500 ms although a majority"
-                        + " answers heartbeats: look at the disks of the others, and at the connections that carry the"
-                        + " log. " + told.get(0).node() + " is to lead."));
+                        + " answers heartbeats. Check the followers' disks and the connections that carry the log."
+                        + " Transferring leadership to " + told.get(0).node() + "."));
         assertThat(grey.when(told.get(0)).get(0)).isBetween(50L, 53L);
     }
 
