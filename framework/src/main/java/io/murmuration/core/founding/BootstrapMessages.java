@@ -12,20 +12,21 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator is told of a node that does not belong to its group, each time with the way out. */
+/** Builds the operator messages for a node that cannot take part in its group. */
 final class BootstrapMessages {
     private BootstrapMessages() {}
 
     static String notFounded(String node, List<String> others) {
-        return "The group is not founded yet as far as " + node + " knows; it asks " + String.join(", ", others) + ".";
+        return "The group is not bootstrapped yet as far as " + node + " knows; it is asking "
+                + String.join(", ", others) + ".";
     }
 
     static String founding(List<String> missing) {
         return missing.isEmpty()
-                ? "The group is being founded."
-                : "The group cannot be founded before every founding member has said that it is empty;"
+                ? "The group is being bootstrapped."
+                : "The group cannot be bootstrapped until every initial member has reported that it is empty;"
                         + " still missing: " + String.join(", ", missing)
-                        + ". Start them, or correct murmuration.members and murmuration.addresses, which are to be the"
+                        + ". Start them, or correct murmuration.members and murmuration.addresses, which must be the"
                         + " same on all nodes.";
     }
 
@@ -37,10 +38,10 @@ final class BootstrapMessages {
         String node = self.node();
         return "The group knows " + old + ", but this disk belongs to " + self + ": the disk of " + node
                 + " was lost or replaced, or another process uses the name " + node + ". It never votes under"
-                + " its old identity, and the group goes on without it while a majority of the others runs."
-                + " Start " + node + " with its own data folder as it last was, never with an older copy,"
-                + " which would have forgotten votes and acknowledgements; or order members().replace(\"" + node
-                + "\"), and this disk takes the place of the lost one.";
+                + " its old identity, and the group continues without it while a majority of the voters is running."
+                + " Start " + node + " with its own, most recent data directory, never with an older copy,"
+                + " which would have forgotten votes and acknowledgements. Or call"
+                + " members().replace(\"" + node + "\") to replace the lost disk with this one.";
     }
 
     static String anotherGroup(String node, UUID own, UUID other) {
@@ -51,8 +52,8 @@ final class BootstrapMessages {
     static String stranger(Peer known, Peer from) {
         String node = from.node();
         return "The group knows " + known + ", but " + from + " asks to take part: the disk of " + node
-                + " was lost or replaced, or two processes use the name " + node + ". It is not let in under that name"
-                + " unless members().replace(\"" + node + "\") is ordered.";
+                + " was lost or replaced, or two processes use the name " + node + ". To admit it under that name,"
+                + " call members().replace(\"" + node + "\").";
     }
 
     static String notBootstrapped(String node) {
@@ -64,7 +65,7 @@ final class BootstrapMessages {
         return node + " belongs to another group of this name (" + other.group() + ", voters "
                 + String.join(", ", other.members().votingNodes()) + "), while " + self + " belongs to " + own
                 + ". One of them has the data directory or the addresses of another installation, or has"
-                + " bootstrapped again after losing its disk. Neither counts for the other.";
+                + " bootstrapped again after losing its disk. Neither counts toward the other's quorum.";
     }
 
     static String duplicate(String self, Halt.Duplicate duplicate, String token) {
@@ -91,7 +92,7 @@ final class BootstrapMessages {
                 ? continuedBy
                         + " continues the group without this node. Remove this replica's data, and add the node again."
                 : token == null
-                        ? "This node has no vote or no state. Choose another's history; then remove this"
+                        ? "This node is not a voter or has no state. Choose another node's history; then remove this"
                                 + " replica's data, and add it again."
                         : "To keep the history of " + self + ", restart it with murmuration.keep-history = " + token
                                 + ", remove the data of the other replicas, and add them again.";

@@ -22,32 +22,33 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one node comes to belong to a group (mutable). A group is founded once: the first-named founder waits until every
- * founder has said, with a durable incarnation, that it is empty, then names them all in one record. A node that finds
- * itself named under another incarnation has lost its disk and never takes part under the old one.
+ * Bootstraps a group, or joins this node to an existing one. A group is bootstrapped once: the first initial member
+ * waits until every initial member has reported, with a durable incarnation, that it is empty, and then lists them all
+ * in one record. A node that finds itself listed under another incarnation has lost its disk, and never takes part
+ * under the old one. Not thread-safe.
  */
 public final class Founding {
-    /** What the shell must do, in order. */
+    /** An action for the shell to perform, in the order given. */
     public sealed interface Effect {
         /**
-         * Performs it.
+         * Dispatches this effect to the matching method of the port.
          *
-         * @param port who can
+         * @param port performs the effect
          */
         void to(Port port);
     }
 
-    /** Who performs the effects. */
+    /** Performs the effects. */
     public interface Port {
         /**
-         * Makes a record durable, then says {@link Founding#written}.
+         * Makes a record durable, then calls {@link Founding#written}.
          *
          * @param record the record
          */
         void persist(StoreRecord record);
 
         /**
-         * Sends a message to another node's founding.
+         * Sends a message to another node's {@link Founding}.
          *
          * @param node the node
          * @param rpc the message
@@ -55,7 +56,7 @@ public final class Founding {
         void send(String node, FoundingRpc rpc);
 
         /**
-         * The group is there, and this node belongs to it: the replica may start.
+         * Starts the replica: the group exists, and this node is a member.
          *
          * @param group the group's id
          * @param self this node with its incarnation
@@ -79,8 +80,8 @@ public final class Founding {
     /**
      * Sends a message.
      *
-     * @param node to whom
-     * @param rpc what
+     * @param node the destination
+     * @param rpc the message
      */
     public record Send(String node, FoundingRpc rpc) implements Effect {
         @Override
@@ -108,19 +109,19 @@ public final class Founding {
     private final boolean founds;
     private final boolean first;
     private final Peer self;
-    private final UUID drawn;
+    private final UUID newGroupId;
     private final boolean prepared;
 
     /**
-     * While a record is being written this node says nothing of itself: it is empty only once {@code Prepared} is
-     * durable.
+     * The record being written. Meanwhile this node does not report itself empty, because {@code Prepared} must be
+     * durable first.
      */
     private @Nullable StoreRecord inFlight;
 
     private @Nullable UUID group;
-    /** In force, as far as this node knows. */
+    /** The current configuration, as far as this node knows. */
     private Members members = Members.NONE;
-    /** At index 0: nothing else may ever be written as what the group was founded with. */
+    /** The configuration at index 0. No other may ever be written as the group's initial members. */
     private Members founded = Members.NONE;
 
     private final Map<String, UUID> empty = new TreeMap<>();
@@ -129,28 +130,33 @@ public final class Founding {
     private final KnownNodes contacts = new KnownNodes();
 
     /**
-     * A node that has read its store.
+     * Creates the bootstrap state of a node that has read its store.
      *
      * @param node its name
-     * @param founders who founds, by name, the first of them draws the group's id
+     * @param founders the names of the initial members; the first one chooses the group's id
      * @param mayFound false if the group must exist already ({@code murmuration.found = never})
      * @param incarnation the incarnation in the store, or null if the store is empty
      * @param fresh a random id: the incarnation if the store has none
-     * @param drawn a random id: the group's, if this node founds it
+     * @param newGroupId a random id: the group's, if this node bootstraps it
      */
     public Founding(
-            String node, List<String> founders, boolean mayFound, @Nullable UUID incarnation, UUID fresh, UUID drawn) {
+            String node,
+            List<String> founders,
+            boolean mayFound,
+            @Nullable UUID incarnation,
+            UUID fresh,
+            UUID newGroupId) {
         this.node = node;
         this.others = founders.stream().filter(founder -> !founder.equals(node)).toList();
         this.first = founders.get(0).equals(node);
         this.founds = mayFound && first;
         this.prepared = incarnation != null;
         this.self = new Peer(node, incarnation != null ? incarnation : fresh);
-        this.drawn = drawn;
+        this.newGroupId = newGroupId;
     }
 
     /**
-     * This node in this life of its disk.
+     * This node's identity.
      *
      * @return its name with its incarnation, which may not be durable yet
      */
@@ -159,10 +165,10 @@ public final class Founding {
     }
 
     /**
-     * Begins.
+     * Joins the recovered group, or begins to look for one.
      *
-     * @param recovered what the store says of the group
-     * @return what to do
+     * @param recovered the group's state in the store
+     * @return the effects
      */
     public List<Effect> start(Recovered recovered) {
         UUID known = recovered.group();
@@ -177,7 +183,7 @@ public final class Founding {
     /**
      * The record that was persisted is durable.
      *
-     * @return what to do
+     * @return the effects
      */
     public List<Effect> written() {
         StoreRecord record = inFlight;
@@ -197,22 +203,22 @@ public final class Founding {
         return List.of();
     }
 
-    /** These nodes are known: none of them may know the group when it is founded. Told before {@link #start} too. */
+    /** Adds known nodes. Bootstrap requires that none of them knows the group. May precede {@link #start}. */
     public void contacts(Collection<String> known) {
         contacts.are(known, node, others);
     }
 
-    /** Time to ask again: said by the shell each half election time-out until the node has joined. */
+    /** Repeats the requests. The shell calls it every T/2 until the node has joined. */
     public List<Effect> tick() {
         return group != null || inFlight != null ? List.of() : ask();
     }
 
     /**
-     * Another node says something.
+     * Handles a message from another node.
      *
-     * @param from its name
-     * @param rpc what it says
-     * @return what to do
+     * @param from the sender's name
+     * @param rpc the message
+     * @return the effects
      */
     public List<Effect> on(String from, FoundingRpc rpc) {
         if (rpc instanceof AreYouEmpty) {
@@ -226,22 +232,22 @@ public final class Founding {
         }
         if (rpc instanceof Invited invited) {
             Members named = new Members(List.of(), List.of(), List.of(invited.you()));
-            // One that was meant for another life of this disk says nothing that this node could use.
+            // Ignore an invitation for another incarnation of this node.
             return invited.you().equals(self) ? heardOf(invited.group(), named, invited.founded()) : List.of();
         }
         if (!(rpc instanceof Found found)) {
             return List.of();
         }
-        // An older Found that comes late names an incarnation that this node may still have: as good as a new one.
+        // A delayed Found is still valid if it names this node's current incarnation.
         List<Effect> effects = new ArrayList<>(heardOf(found.group(), found.members(), found.members()));
         effects.addAll(answer(from));
         return effects;
     }
 
     /**
-     * Why this node does not belong to the group yet, or what is wrong although it does.
+     * Why this node has not joined the group yet, or what is wrong although it has.
      *
-     * @return a sentence, or nothing if all is well
+     * @return the explanation, or empty if there is no problem
      */
     public Optional<String> obstacle() {
         if (obstacle != null) {
@@ -260,30 +266,30 @@ public final class Founding {
     }
 
     /**
-     * Whether only an operator can remove the obstacle: time and other nodes will not.
+     * Whether only an operator can remove the obstacle.
      *
-     * @return false too if there is no obstacle
+     * @return false if there is no obstacle, or if waiting may remove it
      */
     public boolean needsOperator() {
         return obstacle != null;
     }
 
     /**
-     * The group that others of this name belong to, while this node has no part in it: its clients can be served
-     * through them.
+     * The group of this name that exists on other nodes while this node is not a member. This node's clients can be
+     * served through those nodes.
      *
-     * @return its id, or nothing if this node has joined, or has heard of no group
+     * @return its id, or empty if this node has joined or knows no such group
      */
     public Optional<UUID> elsewhere() {
         return group == null ? Optional.ofNullable(elsewhere) : Optional.empty();
     }
 
     /**
-     * Whether another node speaks with an incarnation that this node's group does not know under that name. What it
-     * says is answered all the same; it votes nowhere.
+     * Checks whether a sender's incarnation differs from the one that the group has under that name. Such a node is
+     * still answered, but its vote never counts.
      *
-     * @param from who speaks
-     * @return a sentence for the operator, or nothing if all is well
+     * @param from the sender
+     * @return a warning for the operator, or empty if there is no mismatch
      */
     public Optional<String> stranger(Peer from) {
         return members.named(from.node())
@@ -292,35 +298,35 @@ public final class Founding {
     }
 
     /**
-     * Other members are in force in this node's Log.
+     * The configuration in this node's Log has changed.
      *
-     * @param inForce the members
+     * @param inForce the current configuration
      */
     public void membersAre(Members inForce) {
         members = inForce;
     }
 
     /**
-     * This node's Log, which leads, wants to know who a node is.
+     * Asks a node for its incarnation, on behalf of this node's Log while it leads.
      *
      * @param other the node
-     * @return what to do; its answer is told by {@link #met}
+     * @return the effects; {@link #met} interprets the answer
      */
     public List<Effect> identify(String other) {
         return List.of(new Send(other, new AreYouEmpty()));
     }
 
     /**
-     * This node's Log, which leads, has taken a node in.
+     * Invites a node that this node's Log, as leader, has added.
      *
-     * @param peer the node in this life of its disk
-     * @return what to do
+     * @param peer the node and its incarnation
+     * @return the effects
      */
     public List<Effect> invite(Peer peer) {
         return group == null ? List.of() : List.of(new Send(peer.node(), new Invited(group, founded, peer)));
     }
 
-    /** Who a node is by what it says, in this life of its disk, which is durable; nothing if it has another group. */
+    /** The sender's name and durable incarnation, if the message reveals them; empty if it belongs to another group. */
     public Optional<Peer> met(Peer from, FoundingRpc rpc) {
         if (rpc instanceof Empty empty) {
             return Optional.of(new Peer(from.node(), empty.incarnation()));
@@ -364,7 +370,7 @@ public final class Founding {
     private List<Effect> heardEmpty(String from, UUID incarnation) {
         Peer asked = new Peer(from, incarnation);
         if (group != null) {
-            // Still empty although it belongs to the group: what told it so was lost. Others wait to be added.
+            // A member that is still empty missed its Found or Invited, so resend it. Non-members wait to be added.
             return members.contains(asked) ? List.of(new Send(from, welcome(group, asked))) : List.of();
         }
         if (!others.contains(from)) {
@@ -382,10 +388,10 @@ public final class Founding {
         List<Peer> founders = new ArrayList<>();
         founders.add(self);
         others.forEach(other -> founders.add(new Peer(other, Objects.requireNonNull(empty.get(other)))));
-        return persist(new StoreRecord.Founded(drawn, Members.voting(founders)));
+        return persist(new StoreRecord.Founded(newGroupId, Members.voting(founders)));
     }
 
-    /** Somebody knows the group: join it if it names this very incarnation, and never found another one. */
+    /** Another node knows the group. Joins it if it lists this exact incarnation, and never bootstraps another. */
     private List<Effect> heardOf(UUID known, Members named, Members atZero) {
         if (group != null || inFlight != null) {
             if (group != null && !group.equals(known)) {
@@ -394,7 +400,7 @@ public final class Founding {
             return List.of();
         }
         if (named.contains(self)) {
-            // A log that begins without members would differ from all others in what follows from them.
+            // A log that starts without the initial members would derive different configurations than the others.
             return atZero.equals(Members.NONE) ? List.of() : persist(new StoreRecord.Founded(known, atZero));
         }
         elsewhere = elsewhere == null ? known : elsewhere;

@@ -29,8 +29,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. A replica that keeps its data and neither votes nor serves. After a fork it has the other members halt too,
- * and collects which history each of them holds, so that an operator can choose one.
+ * Runs a halted replica, which keeps its data but neither votes nor serves. After a fork it makes the other members
+ * halt too, and collects which history each one holds, so that an operator can choose. Not thread-safe.
  */
 public final class HaltedReplica {
 
@@ -74,20 +74,20 @@ public final class HaltedReplica {
         this.reportAt = now;
     }
 
-    /** Two leaders of the current term differ from the beginning of that term at the latest. */
+    /** The logs of two leaders of the current term diverge at the start of that term at the latest. */
     private Halt.Fork located(Halt.Fork fork) {
         Epoch current = journal.metadata().lineage().of(journal.ballot().term());
         return new Halt.Fork((current == null ? last : current.previous()).index() + 1, fork.evidence());
     }
 
-    /** {@return what makes the halt durable; nothing if it is already, or if the feature level forbids it} */
+    /** {@return the records that persist the halt; empty if it is durable already or the feature level is too low} */
     public List<StoreRecord> records() {
         return journal.metadata().halt() == null && isActivated() ? List.of(new StoreRecord.HaltSet(halt)) : List.of();
     }
 
     /**
-     * The value for {@code murmuration.keep-history}. It fits only this replica with this log, so a setting that is
-     * shared between nodes or left in place chooses nothing else.
+     * The value for {@code murmuration.keep-history}. It matches only this replica with this log, so a setting that is
+     * shared between nodes or left in place has no other effect.
      *
      * @return the node's name and a checksum
      */
@@ -150,7 +150,7 @@ public final class HaltedReplica {
     }
 
     /**
-     * Whether a node is to be told of this group when it asks. A client must not find a duplicate.
+     * Whether to answer a node that asks about this group. A client must not find a duplicate group.
      *
      * @param theirs the asking node's group, or null if it has none
      * @return false if it gets no answer
@@ -161,7 +161,7 @@ public final class HaltedReplica {
     }
 
     /**
-     * Takes a message of another node's GroupActor.
+     * Handles a message from another node's GroupActor.
      *
      * @param from the sender
      * @param theirs the sender's group, or null if it has none
@@ -180,7 +180,7 @@ public final class HaltedReplica {
     }
 
     /**
-     * Repeats the report, which may be lost, or meet a node that has just started.
+     * Repeats the report, because it may have been lost or a node may have just started.
      *
      * @param contacts the nodes whose addresses are known; they may be members on the other branch
      * @param now the monotonic clock

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The nodes that are known and are no founders; mutable. Members change, so they may know a group that no founder knows
- * any more: "no node that can be asked knows the group". Who does not answer for three rounds of asking cannot be
- * asked.
+ * Tracks the known nodes that are not initial members. After membership changes they may know a group that no initial
+ * member knows any more, so bootstrap asks them too. A node that does not answer within three rounds counts as
+ * unreachable. Not thread-safe.
  */
 final class KnownNodes {
     private static final int ROUNDS = 3;
@@ -20,18 +20,18 @@ final class KnownNodes {
         others.remove(self);
         others.removeAll(founders);
         if (names.addAll(others)) {
-            // Who is known late is waited for as long. Names only become more, and there is a bound to them.
+            // A late addition gets all its rounds. This terminates, because the set only grows and is bounded.
             rounds = 0;
         }
     }
 
-    /** All are asked once more. */
+    /** Starts another round, and returns the nodes to ask. */
     List<String> ask() {
         rounds++;
         return List.copyOf(names);
     }
 
-    /** Whether nobody else is left to be waited for. */
+    /** Whether bootstrap has waited long enough for these nodes. */
     boolean asked() {
         return names.isEmpty() || rounds > ROUNDS;
     }

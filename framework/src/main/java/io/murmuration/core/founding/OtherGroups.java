@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Mutable. The nodes that were recently heard to belong to another group of this name. */
+/** Tracks the nodes that recently reported another group of this name. Not thread-safe. */
 final class OtherGroups {
 
     /** Names come from other nodes, so their number needs a bound. */
     private static final int NODES_MAX = 64;
 
-    /** In election timeouts: the least time between two messages to one node. */
+    /** In election timeouts: the minimum interval between two messages to one node. */
     private static final int REPLY_TIMEOUTS = 2;
 
     /** In election timeouts: how long a report outlives the last message of its node. */
@@ -27,7 +27,9 @@ final class OtherGroups {
         this.timeout = timeout;
     }
 
-    /** Whether to introduce this group to that node now. The pause ends an exchange in which each side replies. */
+    /**
+     * Whether to describe this group to that node now. The pause keeps two nodes from replying to each other forever.
+     */
     boolean mayReply(String node, long now) {
         repliedAt.values().removeIf(at -> now - at >= REPLY_TIMEOUTS * timeout);
         return repliedAt.size() < NODES_MAX && repliedAt.putIfAbsent(node, now) == null;

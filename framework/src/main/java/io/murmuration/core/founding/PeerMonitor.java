@@ -17,10 +17,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. Finds out, for a running replica, what its own log cannot tell it: that another group has the same name,
- * that this node was removed or the group deleted while it was away, or that another member has found a fork.
+ * Detects what a running replica cannot learn from its own log: that another group has the same name, that this node
+ * was removed or the group deleted while it was down, or that another member has found a fork. Not thread-safe.
  *
- * <p>It asks with messages that every build reads. Newer ones are sent only at {@link FeatureLevel#LINEAGE}.
+ * <p>It probes with messages that every build can read. Newer ones are sent only at {@link FeatureLevel#LINEAGE}.
  */
 public final class PeerMonitor {
 
@@ -29,7 +29,7 @@ public final class PeerMonitor {
 
     private static final int PROBE_TIMEOUTS_MAX = 16;
 
-    /** After a start, nodes that are not members are probed this often: they would never speak to this group. */
+    /** How many times non-members are probed after startup. They would never contact this group on their own. */
     private static final int START_PROBES = 5;
 
     private static final int HINTS_MAX = 64;
@@ -42,7 +42,7 @@ public final class PeerMonitor {
     private final PeerPort port;
     private final OtherGroups others;
 
-    /** Members as other nodes know them, among whom the leader may be. */
+    /** Voters that other nodes have reported, one of which may be the leader. */
     private final Set<String> hints = new TreeSet<>();
 
     private Members members;
@@ -54,7 +54,7 @@ public final class PeerMonitor {
     private long probeAt;
 
     /**
-     * Begins without a leader.
+     * Creates a monitor that knows no leader yet.
      *
      * @param self this replica
      * @param recovered its journal, which must name a group
@@ -110,7 +110,7 @@ public final class PeerMonitor {
     }
 
     /**
-     * A replica has sent a message with another group id. It is told of this group, and answers with its own.
+     * A replica has sent a message with another group id. Describes this group to it, so that it describes its own.
      *
      * @param node the sender
      * @param now the monotonic clock
@@ -122,7 +122,7 @@ public final class PeerMonitor {
     }
 
     /**
-     * Takes a message of another node's GroupActor.
+     * Handles a message from another node's GroupActor.
      *
      * @param from the sender
      * @param theirs the sender's group, or null if it has none
@@ -131,7 +131,7 @@ public final class PeerMonitor {
      */
     public void on(Peer from, @Nullable UUID theirs, FoundingRpc rpc, long now) {
         if (rpc instanceof FoundingRpc.Deleted deleted) {
-            // Both branches of a fork have this id, and the one that was given up may be deleted.
+            // Both branches of a fork have this id, and the abandoned one may have been deleted.
             if (deleted.group().equals(group) && members.contains(from)) {
                 port.deleted(deleted.index());
             }
@@ -147,13 +147,13 @@ public final class PeerMonitor {
         }
     }
 
-    /** {@return whether {@link #tick} is to be called, about twice per election timeout} */
+    /** {@return whether {@link #tick} must be called, about twice per election timeout} */
     public boolean needsTicks() {
         return !others.isEmpty() || (probes && (!hasLeader || startProbes > 0));
     }
 
     /**
-     * Time has passed.
+     * Expires old reports and sends the probes that are due.
      *
      * @param contacts the nodes whose addresses are known
      * @param now the monotonic clock
@@ -226,9 +226,9 @@ public final class PeerMonitor {
     }
 
     /**
-     * The evidence that this group is the accidental one: it has its initial members still, and a live group has all of
-     * them as members under other incarnations, and further voters. Two installations with the same node names fail the
-     * last condition, so neither halts the other.
+     * Whether this group was bootstrapped by mistake: it still has its initial members, and a live group has all of
+     * them under other incarnations, plus further voters. Two installations with the same node names fail the last
+     * condition, so neither halts the other.
      */
     private boolean isDuplicateOf(Members original) {
         List<String> own = members.votingNodes();

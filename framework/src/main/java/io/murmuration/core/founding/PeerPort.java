@@ -6,7 +6,7 @@ import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
 import java.util.List;
 
-/** What a {@link PeerMonitor} or a {@link HaltedReplica} has its shell do. */
+/** Performs the effects of a {@link PeerMonitor} or a {@link HaltedReplica}. */
 public interface PeerPort {
 
     /**
@@ -25,17 +25,17 @@ public interface PeerPort {
     void askIfDeleted(String node);
 
     /**
-     * Has the own Log, if it leads, tell a node that is not a member who the members are.
+     * Asks this node's Log, if it leads, to send the configuration to a non-member.
      *
      * @param peer that node
      */
     void describe(Peer peer);
 
     /**
-     * Passes to the own Log what a leader of this group has said to a node that it does not count as a member.
+     * Passes to this node's Log the configuration that a leader of this group sent to it as a non-member.
      *
      * @param from the leader
-     * @param message what it has said
+     * @param message the leader's message
      */
     void described(Peer from, FoundingRpc.Leads message);
 
@@ -47,14 +47,14 @@ public interface PeerPort {
     void otherGroups(List<Notice> notices);
 
     /**
-     * Stops the replica, which is then to run as a {@link HaltedReplica}.
+     * Stops the replica, which then runs as a {@link HaltedReplica}.
      *
      * @param halt the reason
      */
     void halt(Halt halt);
 
     /**
-     * Passes to the own Log that a member has reported the deletion of the group.
+     * Tells this node's Log that a member has reported the deletion of the group.
      *
      * @param index the index of the deletion
      */

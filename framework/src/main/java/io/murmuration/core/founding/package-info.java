@@ -1,5 +1,5 @@
 /**
- * Who founds a group, and who has lost its disk. Pure rules.
+ * Group bootstrap, and the detection of lost disks, duplicate groups and forks: pure rules.
  *
  * <p>Internal. A type of this package may change in any build unless an API signature, the docs or a
  * {@code reference.conf} names it.

@@ -125,7 +125,7 @@ class FoundingTest {
 
         assertThat(wiped.needsOperator()).isTrue();
         assertThat(wiped.elsewhere()).contains(GROUP);
-        assertThat(wiped.obstacle()).get().asString().contains("never with an older copy", "goes on without it");
+        assertThat(wiped.obstacle()).get().asString().contains("never with an older copy", "continues without it");
     }
 
     @Test
