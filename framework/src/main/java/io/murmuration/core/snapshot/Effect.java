@@ -8,19 +8,19 @@ import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 
-/** What {@link Snapshots} wants done. The shell does it in the order given. */
+/** An action that {@link Snapshots} has decided. Its shell performs the effects in the order given. */
 public sealed interface Effect {
     /**
-     * Does it.
+     * Dispatches this effect to the matching method of the port.
      *
      * @param port the shell
      */
     void to(Port port);
 
     /**
-     * Encode, away from the protocol's threads; then {@link Snapshots#encoded} or {@link Snapshots#encodingFailed}.
+     * Encode off the protocol threads, then call {@link Snapshots#encoded} or {@link Snapshots#encodingFailed}.
      *
-     * @param image what the Machine is at {@code last}
+     * @param image the Machine's state at {@code last}
      * @param last the last entry that it includes
      */
     record Encode(Object image, EntryId last) implements Effect {
@@ -31,10 +31,10 @@ public sealed interface Effect {
     }
 
     /**
-     * Decode, away from the protocol's threads; then {@link Snapshots#decoded} or {@link Snapshots#undecodable}. One at
-     * a time.
+     * Decode off the protocol threads, then call {@link Snapshots#decoded} or {@link Snapshots#undecodable}. One at a
+     * time.
      *
-     * @param bytes all bytes of a snapshot
+     * @param bytes the encoded snapshot
      */
     record Decode(Blocks bytes) implements Effect {
         @Override
@@ -44,10 +44,10 @@ public sealed interface Effect {
     }
 
     /**
-     * Make durable; then {@link Snapshots#saved} or {@link Snapshots#saveFailed}. One at a time.
+     * Save a snapshot durably, then call {@link Snapshots#saved} or {@link Snapshots#saveFailed}. One at a time.
      *
      * @param last the last entry that the snapshot includes
-     * @param bytes all its bytes
+     * @param bytes the encoded snapshot
      */
     record Save(EntryId last, Blocks bytes) implements Effect {
         @Override
@@ -57,7 +57,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Read a durable snapshot's bytes, to serve them; then {@link Snapshots#loaded}. One at a time.
+     * Read a durable snapshot in order to serve it, then call {@link Snapshots#loaded}. One at a time.
      *
      * @param id a snapshot that this node holds
      */
@@ -69,9 +69,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Delete the older snapshots. Not answered.
+     * Delete older snapshots. There is no callback.
      *
-     * @param index those that end below this index
+     * @param index snapshots that end below this index are deleted
      */
     record DeleteBelow(long index) implements Effect {
         @Override
@@ -81,7 +81,7 @@ public sealed interface Effect {
     }
 
     /**
-     * A message for another node's Snapshots.
+     * Send a message to another node's Snapshots.
      *
      * @param node the node's name
      * @param message the message
@@ -93,7 +93,7 @@ public sealed interface Effect {
         }
     }
 
-    /** The own Machine is to take a snapshot now, or after the one that it is taking. */
+    /** Ask Machine to take a snapshot now, or after the one in progress. */
     record TakeNow() implements Effect {
         @Override
         public void to(Port port) {
@@ -102,10 +102,10 @@ public sealed interface Effect {
     }
 
     /**
-     * The own Machine may take the next one.
+     * Tell Machine that its snapshot is finished, so that it may take the next one.
      *
-     * @param index the index of the one that has ended
-     * @param ok whether this node holds one, durable, that reaches so far
+     * @param index the index of the finished snapshot
+     * @param ok whether this node holds a durable snapshot that reaches that index
      */
     record TakeEnded(long index, boolean ok) implements Effect {
         @Override
@@ -115,9 +115,9 @@ public sealed interface Effect {
     }
 
     /**
-     * The own Log may drop what this snapshot includes: it is durable.
+     * Tell Log that a snapshot is durable, so that it may drop the entries that the snapshot includes.
      *
-     * @param snapshot what is held here
+     * @param snapshot the snapshot
      */
     record Compact(Held snapshot) implements Effect {
         @Override
@@ -127,10 +127,10 @@ public sealed interface Effect {
     }
 
     /**
-     * A snapshot that was durable here can no longer be read: the own Log offers it no more, and the own Machine may
-     * take another one at the same index.
+     * Report that a durable snapshot can no longer be read. Log stops offering it, and Machine may take another one at
+     * the same index.
      *
-     * @param id which one
+     * @param id the snapshot
      */
     record Lost(SnapshotId id) implements Effect {
         @Override
@@ -140,12 +140,12 @@ public sealed interface Effect {
     }
 
     /**
-     * A snapshot of another node is complete, checked, decoded and durable: for the own Log, which answers
+     * Pass a downloaded snapshot, which is verified, decoded and durable, to Log. Log answers with
      * {@link Snapshots#installed} or {@link Snapshots#unneeded}.
      *
      * @param last the last entry that it includes
-     * @param members the members in force there
-     * @param image for the Machine
+     * @param members the configuration at that entry
+     * @param image the decoded state, for Machine
      */
     record Install(EntryId last, Members members, Object image) implements Effect {
         @Override
@@ -155,10 +155,10 @@ public sealed interface Effect {
     }
 
     /**
-     * A follower pulls: it is alive, and the log from this index on is to be kept for it. For the own Log.
+     * Tell Log that a follower is downloading a snapshot: it is alive, and needs the log from this index on.
      *
-     * @param follower who
-     * @param index the last index of the snapshot that it pulls
+     * @param follower the follower
+     * @param index the last index of the snapshot
      */
     record Pulled(Peer follower, long index) implements Effect {
         @Override
@@ -168,9 +168,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Something that an operator can act on.
+     * Log a warning that an operator can act on.
      *
-     * @param what a full sentence
+     * @param what the warning, in full sentences
      */
     record Warn(String what) implements Effect {
         @Override

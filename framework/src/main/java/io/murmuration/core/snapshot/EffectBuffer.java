@@ -3,7 +3,7 @@ package io.murmuration.core.snapshot;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Mutable. The effects of one message, in their order. */
+/** Collects the effects of one message, in order. Not thread-safe. */
 final class EffectBuffer {
     private List<Effect> effects = new ArrayList<>();
 

@@ -3,9 +3,9 @@ package io.murmuration.core.snapshot;
 import io.murmuration.core.model.Deadline;
 
 /**
- * Asks the Machine for a snapshot in place of one that can no longer be read, until the owner drops this object.
- * Mutable. The log that the lost snapshot covered is gone, so without a replacement a leader cannot catch up a lagging
- * follower, and an idle group would never take one by itself.
+ * Asks the Machine for a snapshot to replace one that can no longer be read, until the owner drops this object. The log
+ * that the lost snapshot covered is gone, so without a replacement a leader cannot catch up a lagging follower, and an
+ * idle group would never take one by itself. Not thread-safe.
  */
 final class LostSnapshotReplacement {
     /** The pause between two requests starts at one election timeout and doubles up to this many. */
@@ -33,7 +33,7 @@ final class LostSnapshotReplacement {
         return askAt;
     }
 
-    /** Asks if it is time to, unless a snapshot is being taken. */
+    /** Sends the request if it is due, unless a snapshot is being taken. */
     void wake(boolean taking, long now) {
         if (!Deadline.due(askAt, now)) {
             return;

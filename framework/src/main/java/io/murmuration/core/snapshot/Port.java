@@ -1,95 +1,95 @@
 package io.murmuration.core.snapshot;
 
-/** What a shell can do for its {@link Snapshots}: one method for each {@link Effect}. */
+/** Performs the effects of {@link Snapshots}: one method for each {@link Effect}. */
 public interface Port {
     /**
-     * Encodes elsewhere.
+     * Encodes a snapshot in the background.
      *
-     * @param effect what
+     * @param effect the state to encode
      */
     void encode(Effect.Encode effect);
 
     /**
-     * Decodes elsewhere.
+     * Decodes a snapshot in the background.
      *
-     * @param effect what
+     * @param effect the bytes to decode
      */
     void decode(Effect.Decode effect);
 
     /**
-     * Makes durable.
+     * Saves a snapshot durably.
      *
-     * @param effect what
+     * @param effect the snapshot
      */
     void save(Effect.Save effect);
 
     /**
-     * Reads from the store.
+     * Reads a snapshot from the store.
      *
-     * @param effect what
+     * @param effect the snapshot's id
      */
     void load(Effect.Load effect);
 
     /**
-     * Deletes from the store.
+     * Deletes older snapshots from the store.
      *
-     * @param effect up to where
+     * @param effect the lowest index to keep
      */
     void deleteBelow(Effect.DeleteBelow effect);
 
     /**
      * Sends to another node's Snapshots.
      *
-     * @param effect what and to whom
+     * @param effect the message and its destination
      */
     void send(Effect.Send effect);
 
     /**
-     * Asks the own Machine for a snapshot.
+     * Asks Machine for a snapshot.
      *
-     * @param effect nothing more
+     * @param effect the request
      */
     void takeNow(Effect.TakeNow effect);
 
     /**
-     * Tells the own Machine.
+     * Tells Machine that its snapshot is finished.
      *
-     * @param effect which one has ended
+     * @param effect the index and the outcome
      */
     void takeEnded(Effect.TakeEnded effect);
 
     /**
-     * Tells the own Log.
+     * Tells Log that it may compact.
      *
-     * @param effect what is durable here
+     * @param effect the durable snapshot
      */
     void compact(Effect.Compact effect);
 
     /**
-     * Tells the own Log and the own Machine.
+     * Tells Log and Machine that a snapshot can no longer be read.
      *
-     * @param effect what can no longer be read
+     * @param effect the snapshot's id
      */
     void lost(Effect.Lost effect);
 
     /**
-     * Hands a pulled snapshot to the own Log.
+     * Passes a downloaded snapshot to Log.
      *
      * @param effect the snapshot
      */
     void install(Effect.Install effect);
 
     /**
-     * Tells the own Log.
+     * Tells Log that a follower is downloading a snapshot.
      *
-     * @param effect who pulls
+     * @param effect the follower and the snapshot's index
      */
     void pulled(Effect.Pulled effect);
 
     /**
-     * Tells the operator.
+     * Logs a warning.
      *
-     * @param effect a sentence
+     * @param effect the warning
      */
     void warn(Effect.Warn effect);
 }

@@ -7,21 +7,22 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. What is to be made durable: one at a time, so that an answer is unambiguous. At most two are there at once,
- * one that the own Machine took and one that was pulled, since neither is followed by another before it has ended.
+ * Queues snapshots for saving, one at a time, so that the store's answer is unambiguous. It holds at most two, one
+ * taken locally and one downloaded, because neither kind starts again before the previous one has finished. Not
+ * thread-safe.
  */
 final class SaveQueue {
     private final ArrayDeque<Job> waiting = new ArrayDeque<>();
     private @Nullable Job inFlight;
 
-    /** A snapshot on its way to the disk; {@code pulled} from another node, or taken by the own Machine. */
+    /** A snapshot to save, either {@code pulled} from another node or taken locally. */
     record Job(EntryId last, Blocks bytes, long checksum, boolean pulled) {}
 
     void add(Job job) {
         waiting.add(job);
     }
 
-    /** The next one to begin with, or null while one is in flight. */
+    /** Starts and returns the next job; null if one is in flight or none is queued. */
     @Nullable
     Job next() {
         if (inFlight == null) {
@@ -31,11 +32,11 @@ final class SaveQueue {
         return null;
     }
 
-    /** The Store has answered, or need not be asked. */
+    /** Finishes the job in flight, after the store has answered or when no save is needed. */
     Job ended(long index) {
         Job job = inFlight;
         if (job == null || job.last().index() != index) {
-            throw new InvariantViolation("The snapshot store answers a save at index " + index + ", but "
+            throw new InvariantViolation("The snapshot store answered a save at index " + index + ", but "
                     + (job == null ? "none" : "one at index " + job.last().index()) + " is in flight.");
         }
         inFlight = null;

@@ -11,11 +11,11 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. One snapshot on its way from its holder into this node's state. Its bytes come in order and each once, so
- * that those of two snapshots are never mixed.
+ * Tracks one snapshot from its first chunk to its installation. Chunks are accepted in order and only once, so the
+ * bytes of two snapshots are never mixed. Not thread-safe.
  */
 final class SnapshotDownload {
-    /** What it waits for. */
+    /** What the download is waiting for. */
     enum Phase {
         /** The holder's next chunk. */
         BYTES,
@@ -23,7 +23,7 @@ final class SnapshotDownload {
         DECODER,
         /** The snapshot store. */
         STORE,
-        /** The own Log. */
+        /** This node's Log. */
         LOG
     }
 
@@ -36,16 +36,16 @@ final class SnapshotDownload {
     private Phase phase = Phase.BYTES;
     private long progressAt;
     private long askAgainAt = Deadline.NEVER;
-    private long patience;
+    private long retryNanos;
     private long tellAt = Deadline.NEVER;
     private int asks;
     private @Nullable Members members;
     private @Nullable Object image;
 
-    SnapshotDownload(Held held, long patience, long now) {
+    SnapshotDownload(Held held, long retryNanos, long now) {
         this.held = held;
         this.collected = new Blocks.Builder(held.size());
-        this.patience = patience;
+        this.retryNanos = retryNanos;
         this.startedAt = now;
         this.progressAt = now;
     }
@@ -62,12 +62,12 @@ final class SnapshotDownload {
         return phase;
     }
 
-    /** How many bytes have come: where to go on. */
+    /** The number of bytes received, which is the next offset. */
     long received() {
         return received;
     }
 
-    /** When something last came. */
+    /** When the last chunk arrived. */
     long progressAt() {
         return progressAt;
     }
@@ -76,7 +76,7 @@ final class SnapshotDownload {
         return phase == Phase.BYTES ? askAgainAt : Deadline.NEVER;
     }
 
-    /** When the holder is to be told again that it has arrived and is being installed. */
+    /** When to tell the holder again that the snapshot has arrived and is being installed. */
     long tellAt() {
         return tellAt;
     }
@@ -85,15 +85,15 @@ final class SnapshotDownload {
         tellAt = again;
     }
 
-    /** The holder is asked; each time in vain makes this node wait longer, so that a slow line is not filled twice. */
-    void asked(long patienceMax, long now) {
+    /** Records a chunk request. Each retry doubles the timeout, so that duplicates do not congest a slow link. */
+    void asked(long retryNanosMax, long now) {
         if (asks++ > 0) {
-            patience = Math.min(2 * patience, patienceMax);
+            retryNanos = Math.min(2 * retryNanos, retryNanosMax);
         }
-        askAgainAt = Deadline.after(now, patience);
+        askAgainAt = Deadline.after(now, retryNanos);
     }
 
-    /** Whether this is the next piece, and of this snapshot. */
+    /** Whether this is the next chunk of this snapshot. */
     boolean expects(SnapshotChunk chunk) {
         return phase == Phase.BYTES
                 && held.id().equals(chunk.id())
@@ -101,25 +101,25 @@ final class SnapshotDownload {
                 && chunk.bytes().size() > 0;
     }
 
-    /** Whether the piece ends where, and only where, the snapshot that was offered ends. */
+    /** Whether the chunk stays within the offered size, and is marked last exactly if it reaches that size. */
     boolean fits(SnapshotChunk chunk) {
         long end = received + chunk.bytes().size();
         return end <= held.size() && chunk.last() == (end == held.size());
     }
 
-    /** Memory is taken only as bytes come: an offer alone, whose holder may be gone, costs none. */
-    void add(SnapshotChunk chunk, long patienceMin, long now) {
+    /** Appends a chunk. Memory is allocated as bytes arrive, so an offer from a dead holder costs none. */
+    void add(SnapshotChunk chunk, long retryNanosMin, long now) {
         Blocks piece = chunk.bytes();
-        Blocks.Builder builder = Objects.requireNonNull(collected, "While bytes come, they are collected.");
+        Blocks.Builder builder = Objects.requireNonNull(collected, "A download in progress has a buffer.");
         for (byte[] array : piece.arrays()) {
-            // Copied, since pieces are smaller than blocks should be.
+            // Copied, because chunks are smaller than blocks should be.
             builder.add(array, 0, array.length);
             checksum.update(array);
         }
         received += piece.size();
         progressAt = now;
         if (asks == 1) {
-            patience = Math.max(patienceMin, patience - patience / 8);
+            retryNanos = Math.max(retryNanosMin, retryNanos - retryNanos / 8);
         }
         asks = 0;
     }
@@ -136,7 +136,7 @@ final class SnapshotDownload {
         return checksum.getValue() == held.id().checksum();
     }
 
-    /** All bytes, for the decoder. */
+    /** Returns the bytes for the decoder. */
     Blocks decoding() {
         phase = Phase.DECODER;
         Blocks whole = Objects.requireNonNull(collected, "A complete snapshot has bytes.")
@@ -146,7 +146,7 @@ final class SnapshotDownload {
         return whole;
     }
 
-    /** All bytes, for the store; they are not kept here any longer. */
+    /** Returns the bytes for the store, and releases them here. */
     Blocks storing(Members inForce, Object decoded) {
         phase = Phase.STORE;
         members = inForce;
@@ -156,7 +156,7 @@ final class SnapshotDownload {
         return whole;
     }
 
-    /** For the Log; the image is not kept here any longer. */
+    /** Returns the effect for Log, and releases the image here. */
     Effect.Install installing() {
         phase = Phase.LOG;
         Object decoded = Objects.requireNonNull(image, "A stored snapshot was decoded.");

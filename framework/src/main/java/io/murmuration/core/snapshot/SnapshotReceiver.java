@@ -12,20 +12,20 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. Pulls at most one snapshot at a time, chunk by chunk, from the node that holds it. While that makes progress
- * other offers are ignored; time-outs are on progress, never on the whole.
+ * Downloads at most one snapshot at a time, chunk by chunk, from the node that holds it. Other offers are ignored while
+ * the download makes progress. Timeouts apply to progress, never to the whole download. Not thread-safe.
  */
 final class SnapshotReceiver {
-    /** After so many T without progress another snapshot may take its place; till then it goes on where it was. */
+    /** After this many T without progress, another snapshot may replace the download. */
     static final int STALLED_TIMEOUTS = 10;
-    /** After so many T without progress its memory is given back. */
+    /** After this many T without progress, the download is dropped to free its memory. */
     static final int ABANDONED_TIMEOUTS = 120;
-    /** A chunk is asked for again after at least one T and at most so many. */
-    static final int PATIENCE_TIMEOUTS = 8;
-    /** A snapshot that cannot be taken in is not tried, and not complained about, again for so many T. */
+    /** A chunk request is retried after at least T and at most this many T. */
+    static final int RETRY_TIMEOUTS_MAX = 8;
+    /** A rejected snapshot is neither retried nor logged again for this many T. */
     static final int REFUSED_TIMEOUTS = 100;
 
-    /** A disk without space may soon have some again: one that could not be saved is pulled again after so many T. */
+    /** A snapshot that could not be saved is downloaded again after this many T, since a full disk may recover soon. */
     static final int UNSAVED_TIMEOUTS = 10;
 
     private final Peer self;
@@ -41,7 +41,7 @@ final class SnapshotReceiver {
         this.out = out;
     }
 
-    /** Whether a snapshot is on its way and gets on. */
+    /** Whether a download is active and not stalled. */
     boolean busy(long now) {
         return download != null && !stalled(download, now);
     }
@@ -50,7 +50,7 @@ final class SnapshotReceiver {
         return download == null ? null : download.view(now);
     }
 
-    /** Pulls this snapshot, unless another one is making progress. The same one goes on where it is. */
+    /** Downloads this snapshot, unless another is making progress. A repeated offer does not restart the download. */
     void fetch(Held offer, long now) {
         if (offer.id().holder().node().equals(self.node()) || busy(now)) {
             return;
@@ -77,17 +77,16 @@ final class SnapshotReceiver {
         ask(download, now);
     }
 
-    /** A piece has come. One that is not the next of this snapshot, from its holder, is late or doubled: ignored. */
+    /** Handles a chunk. Anything but the next chunk from the holder is late or a duplicate, and is ignored. */
     void chunk(Peer from, SnapshotChunk chunk, long now) {
         SnapshotDownload current = download;
         if (current == null || !from.equals(current.id().holder()) || !current.expects(chunk)) {
             return;
         }
         if (!current.fits(chunk)) {
-            damaged(
+            discardCorrupt(
                     current,
-                    "its size is not the one that was offered, "
-                            + current.held().size() + " bytes");
+                    "its size differs from the offered " + current.held().size() + " bytes");
             return;
         }
         current.add(chunk, settings.timeouts(1), now);
@@ -97,11 +96,11 @@ final class SnapshotReceiver {
             out.emit(new Effect.Decode(current.decoding()));
             arrived(current, now);
         } else {
-            damaged(current, "its checksum does not fit");
+            discardCorrupt(current, "its checksum does not match");
         }
     }
 
-    /** The holder no longer has it. Whoever needs one starts with another, at 0. */
+    /** Drops the download if its holder no longer has the snapshot. The next one starts at offset 0. */
     boolean gone(Peer from, SnapshotId id) {
         SnapshotDownload current = download;
         if (current == null
@@ -114,7 +113,7 @@ final class SnapshotReceiver {
         return true;
     }
 
-    /** Decoded: it must be what was offered. What is to be stored now, or null if it is not wanted. */
+    /** Checks the decoded snapshot against the offer. Returns the job to save, or null if it is rejected. */
     SaveQueue.@Nullable Job decoded(EntryId last, Members members, Object image, long now) {
         SnapshotDownload current = in(SnapshotDownload.Phase.DECODER);
         if (current == null) {
@@ -127,7 +126,7 @@ final class SnapshotReceiver {
                     held.id(),
                     now,
                     "The snapshot that " + held.id().holder() + " offered as " + held.last() + " ends at " + last
-                            + " and is not installed; look at the versions and the disks of both nodes.");
+                            + " and is not installed. Check the versions and disks of both nodes.");
             return null;
         }
         return new SaveQueue.Job(
@@ -147,7 +146,7 @@ final class SnapshotReceiver {
         }
     }
 
-    /** Durable: the Log's turn. */
+    /** The snapshot is durable: passes it to Log. */
     void stored() {
         SnapshotDownload current = in(SnapshotDownload.Phase.STORE);
         if (current != null) {
@@ -164,7 +163,7 @@ final class SnapshotReceiver {
         }
     }
 
-    /** The Log has it in its hands, or does not want it. */
+    /** Log has installed the snapshot, or does not need it. */
     void ended(long index) {
         SnapshotDownload current = in(SnapshotDownload.Phase.LOG);
         if (current != null && current.held().last().index() == index) {
@@ -197,7 +196,7 @@ final class SnapshotReceiver {
                 : download.tellAt();
     }
 
-    /** Decoding and saving a large one takes longer than a silent follower is waited for. */
+    /** Reports to the holder every T: decoding and saving can take longer than a leader waits for a silent follower. */
     private void arrived(SnapshotDownload current, long now) {
         current.told(Deadline.after(now, settings.timeouts(1)));
         out.emit(new Effect.Send(current.id().holder().node(), new SnapshotArrived(current.id())));
@@ -217,15 +216,15 @@ final class SnapshotReceiver {
     }
 
     private void ask(SnapshotDownload current, long now) {
-        current.asked(settings.timeouts(PATIENCE_TIMEOUTS), now);
+        current.asked(settings.timeouts(RETRY_TIMEOUTS_MAX), now);
         out.emit(new Effect.Send(current.id().holder().node(), new SnapshotPull(current.id(), current.received())));
     }
 
-    private void damaged(SnapshotDownload current, String what) {
+    private void discardCorrupt(SnapshotDownload current, String what) {
         download = null;
         out.warn("The snapshot at " + current.held().last() + " from "
-                + current.id().holder() + " is thrown away (" + what
-                + ") and asked for anew; if that happens again, look at the memory and the disk of that node.");
+                + current.id().holder() + " is discarded as corrupt (" + what
+                + ") and will be fetched again. If this recurs, check that node's memory and disk.");
     }
 
     private void refuse(SnapshotId id, long now, String why) {

@@ -16,29 +16,29 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. Sends the newest snapshot to whoever pulls it. Its bytes are read once and are in memory while somebody
- * pulls, at most one snapshot at a time, shared by all who do; so a snapshot that is deleted meanwhile is still sent to
- * its end.
+ * Serves the newest snapshot to the nodes that request its chunks. At most one snapshot is in memory. It is read once
+ * and shared by all receivers, so it is sent completely even if it is deleted meanwhile. Not thread-safe.
  *
- * <p>Who asks for a newer one meanwhile waits until nobody is on the way, and is answered then without asking again.
+ * <p>A request for a newer snapshot waits until the current downloads have finished, and is then answered without a
+ * retry.
  */
 final class SnapshotSender {
     /**
-     * Bytes that nobody asked for during so many T are given back. Who gets pieces of them holds up a newer snapshot
-     * till it has all of them, or has been silent for so many T; whoever still wants them asks sooner than that
-     * ({@link SnapshotReceiver#PATIENCE_TIMEOUTS}).
+     * A snapshot that is not requested for this many T is released. A receiver delays a newer snapshot until it has all
+     * chunks or has been silent this long. An active receiver retries sooner
+     * ({@link SnapshotReceiver#RETRY_TIMEOUTS_MAX}).
      */
     static final int QUIET_TIMEOUTS = 10;
-    /** So many wait for bytes to be read; others ask again anyway. Of so many it is known how far they are. */
+    /** The most waiting requests, and the most receivers whose progress is reported. Dropped requests are retried. */
     static final int WAITING_MAX = 16;
 
     private final SnapshotSettings settings;
     private final EffectBuffer out;
-    /** What is not answered yet: for what is being read, or for a newer one than {@code bytes}. */
+    /** Unanswered requests, for the snapshot being loaded or for one newer than {@code bytes}. */
     private final Map<Peer, SnapshotPull> waiting = new LinkedHashMap<>();
-    /** Who was sent a piece of {@code bytes}; who asked last comes last. */
-    private final Map<Peer, Turn> turns = new LinkedHashMap<>();
-    /** How far each one is that pulls, or did; only words for operators depend on it. */
+    /** The receivers of {@code bytes}, the most recent requester last. */
+    private final Map<Peer, Cursor> cursors = new LinkedHashMap<>();
+    /** The progress of current and past receivers. Used only for status text. */
     private final Map<Peer, Served> progress = new LinkedHashMap<>();
 
     private @Nullable SnapshotId loading;
@@ -51,7 +51,7 @@ final class SnapshotSender {
         this.out = out;
     }
 
-    /** Somebody asks for a piece; {@code newest} is what this node holds. */
+    /** Handles a chunk request. {@code newest} is the snapshot that this node holds. */
     void pull(Peer from, SnapshotPull message, @Nullable Held newest, long now) {
         SnapshotId id = message.id();
         if (id.equals(served) && bytes != null) {
@@ -69,8 +69,8 @@ final class SnapshotSender {
         if (newest != null && id.equals(newest.id())) {
             note(new Served(from, id.index(), message.offset(), newest.size()));
         }
-        // Who asks for a newer one has given up what it pulled before: it must not wait for itself.
-        turns.computeIfPresent(from, (peer, turn) -> turn.ended());
+        // A receiver that requests a newer snapshot has abandoned its download, and must not wait for itself.
+        cursors.computeIfPresent(from, (peer, cursor) -> cursor.ended());
         if (waiting.containsKey(from) || waiting.size() < WAITING_MAX) {
             waiting.put(from, message);
         }
@@ -80,10 +80,10 @@ final class SnapshotSender {
         }
     }
 
-    /** Somebody has it all, and installs it. */
+    /** A receiver has the whole snapshot and is installing it. */
     void arrived(Peer from, SnapshotId id, @Nullable Held newest) {
         if (id.equals(served)) {
-            turns.computeIfPresent(from, (peer, turn) -> turn.ended());
+            cursors.computeIfPresent(from, (peer, cursor) -> cursor.ended());
             if (!waiting.isEmpty() && heldTill() == Deadline.NEVER) {
                 next(newest);
             }
@@ -99,7 +99,7 @@ final class SnapshotSender {
         return List.copyOf(progress.values());
     }
 
-    /** Of too many, those that pulled last are kept. */
+    /** Records progress, evicting the least recent receiver if there are too many. */
     private void note(Served now) {
         progress.remove(now.to());
         progress.put(now.to(), now);
@@ -109,9 +109,9 @@ final class SnapshotSender {
     }
 
     /**
-     * The store has answered.
+     * Answers the waiting requests after the store has read a snapshot.
      *
-     * @return false if there are no such bytes
+     * @return false if the snapshot could not be read
      */
     boolean loaded(SnapshotId id, @Nullable Blocks found, @Nullable Held newest, long now) {
         if (!id.equals(loading)) {
@@ -133,7 +133,7 @@ final class SnapshotSender {
                 }
             }
         }
-        if (!waiting.isEmpty() && turns.isEmpty()) {
+        if (!waiting.isEmpty() && cursors.isEmpty()) {
             next(newest);
         }
         return found != null;
@@ -156,22 +156,22 @@ final class SnapshotSender {
         return Deadline.after(pulledAt, settings.timeouts(QUIET_TIMEOUTS));
     }
 
-    /** When the last one of those has been silent for too long that hold up a newer snapshot; never if nobody does. */
+    /** When the last receiver that delays a newer snapshot times out; never if there is none. */
     private long heldTill() {
         long till = Deadline.NEVER;
-        for (Turn turn : turns.values()) {
-            if (turn.holds()) {
-                till = Deadline.after(turn.askedAt(), settings.timeouts(QUIET_TIMEOUTS));
+        for (Cursor cursor : cursors.values()) {
+            if (cursor.holds()) {
+                till = Deadline.after(cursor.askedAt(), settings.timeouts(QUIET_TIMEOUTS));
             }
         }
         return till;
     }
 
-    /** Gives the bytes back before others are read: those of two snapshots are never in memory. */
+    /** Releases the current snapshot before loading the next, so that two are never in memory. */
     private void next(@Nullable Held newest) {
         served = null;
         bytes = null;
-        turns.clear();
+        cursors.clear();
         waiting.entrySet().removeIf(one -> {
             SnapshotId wanted = one.getValue().id();
             if (newest != null && wanted.equals(newest.id())) {
@@ -193,35 +193,36 @@ final class SnapshotSender {
         }
         long end = Math.min(whole.size() - offset, settings.chunkBytes()) + offset;
         boolean last = end == whole.size();
-        Turn before = turns.get(to);
+        Cursor before = cursors.get(to);
         if (before != null && offset < before.offset()) {
-            turns.put(to, before.backAt(offset));
+            cursors.put(to, before.backAt(offset));
         } else {
-            boolean getsOn = before == null || before.holds() || offset > before.offset();
-            turns.remove(to);
-            turns.put(to, new Turn(offset, !last && getsOn, now));
+            boolean advances = before == null || before.holds() || offset > before.offset();
+            cursors.remove(to);
+            cursors.put(to, new Cursor(offset, !last && advances, now));
         }
         out.emit(new Effect.Send(to.node(), new SnapshotChunk(message.id(), offset, whole.slice(offset, end), last)));
     }
 
     /**
-     * How far one is that pulls what is served.
+     * One receiver's position in the snapshot being served.
      *
-     * @param offset what it asked for
+     * @param offset the offset that it last requested
      * @param holds whether a newer snapshot waits for it
-     * @param askedAt when it last got on
+     * @param askedAt when it last made progress
      */
-    private record Turn(long offset, boolean holds, long askedAt) {
-        /** It has it all, or wants another one; what it said before that may still come. */
-        Turn ended() {
-            return new Turn(Long.MAX_VALUE, false, askedAt);
+    private record Cursor(long offset, boolean holds, long askedAt) {
+        /** The receiver has finished or wants another snapshot. Its earlier requests may still arrive. */
+        Cursor ended() {
+            return new Cursor(Long.MAX_VALUE, false, askedAt);
         }
 
         /**
-         * Either it starts over, or this is a late message: nobody waits for it, or longer for it, until it gets on.
+         * The receiver has started over, or the request is late. Neither starts nor extends a wait for this receiver
+         * until it makes progress.
          */
-        Turn backAt(long earlier) {
-            return new Turn(earlier, holds, askedAt);
+        Cursor backAt(long earlier) {
+            return new Cursor(earlier, holds, askedAt);
         }
     }
 }

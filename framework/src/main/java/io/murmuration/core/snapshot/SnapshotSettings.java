@@ -3,29 +3,29 @@ package io.murmuration.core.snapshot;
 import java.time.Duration;
 
 /**
- * What {@link Snapshots} must know of its group's settings.
+ * The group settings that {@link Snapshots} uses.
  *
- * @param chunkBytes how much of a snapshot travels in one message
- * @param electionTimeout T: what is not answered is asked for again after T, and after longer the longer it takes
- * @param bytesMax the largest snapshot that is saved, or pulled
+ * @param chunkBytes the most snapshot bytes in one message
+ * @param electionTimeout T: an unanswered request is retried after T, and then with backoff
+ * @param bytesMax the largest snapshot that is saved or downloaded
  */
 public record SnapshotSettings(int chunkBytes, Duration electionTimeout, long bytesMax) {
-    /** What fits into one array: a snapshot store other than the embedded one takes nothing else. */
+    /** The largest array. Snapshot stores other than the embedded one need the snapshot in a single array. */
     private static final long BYTES_LIMIT = Integer.MAX_VALUE - 64;
 
     /** Checks the ranges. */
     public SnapshotSettings {
         if (chunkBytes <= 0 || electionTimeout.isNegative() || electionTimeout.isZero()) {
-            throw new IllegalArgumentException("Chunk size and election time-out must be positive, but they are "
+            throw new IllegalArgumentException("Chunk size and election timeout must be positive, but they are "
                     + chunkBytes + " and " + electionTimeout + ".");
         }
         if (bytesMax <= 0 || bytesMax > BYTES_LIMIT) {
-            throw new IllegalArgumentException("The largest snapshot must have 1 to " + BYTES_LIMIT
-                    + " bytes, but the bound is " + bytesMax + "; larger state belongs into more groups.");
+            throw new IllegalArgumentException("The snapshot size limit must be 1 to " + BYTES_LIMIT
+                    + " bytes, but it is " + bytesMax + ". Split a larger state into more groups.");
         }
     }
 
-    /** So many T. */
+    /** {@code count} times T, in nanoseconds. */
     long timeouts(long count) {
         return count * electionTimeout.toNanos();
     }

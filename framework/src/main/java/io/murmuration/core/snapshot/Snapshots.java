@@ -18,16 +18,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. Which snapshots one replica holds, durable, and how it comes by them: taken by its own Machine, or pulled
- * from another node (§7, thesis 5.1). It deletes none before a newer one is durable and the Log's record over that one
- * is too.
+ * Manages one replica's durable snapshots, whether taken by its own Machine or downloaded from another node (§7, thesis
+ * 5.1). It deletes a snapshot only after a newer one and Log's record of that one are both durable.
  *
- * <p>One method for each message; each returns what is to be done, in this order. Not thread-safe: one actor owns it.
- * Deterministic: no clock, no random, no I/O. {@code now} is the monotonic clock in nanoseconds. At most one snapshot
- * is pulled, one taken and one served at a time: each of them is in memory once.
+ * <p>Each method handles one message and returns the effects to perform, in order. Not thread-safe: one actor owns it.
+ * Deterministic: no clock, no randomness, no I/O. {@code now} is the monotonic clock in nanoseconds. At most one
+ * snapshot is downloaded, one taken and one served at a time, and each is in memory once.
  */
 public final class Snapshots {
-    /** At most one snapshot in so many T is taken because another node asks. */
+    /** Requests from other nodes trigger at most one snapshot per this many T. */
     static final int TAKE_FOR_OTHERS_TIMEOUTS = 10;
 
     private final Peer self;
@@ -48,10 +47,10 @@ public final class Snapshots {
     private SnapshotsView.@Nullable Failure failure;
 
     /**
-     * The Snapshots of a replica that has just started.
+     * Creates the Snapshots of a replica that has just started.
      *
-     * @param self this node in this life of its disk
-     * @param settings bounds and time-outs
+     * @param self this node and its incarnation
+     * @param settings limits and timeouts
      * @param newest the newest snapshot that this node holds, durable and readable; null if there is none
      */
     public Snapshots(Peer self, SnapshotSettings settings, @Nullable Held newest) {
@@ -63,10 +62,10 @@ public final class Snapshots {
     }
 
     /**
-     * The Machine has no state: others are asked for one until an {@link #installed} one reaches the index. Said again,
-     * it replaces what was said before.
+     * Requests a snapshot from the other members, because Machine has no state, until an {@link #installed} one reaches
+     * the index. A later call replaces the earlier one.
      *
-     * @param index the least index that the snapshot must include
+     * @param index the lowest index that the snapshot must include
      * @param others the other members
      * @param now the monotonic clock
      */
@@ -76,9 +75,9 @@ public final class Snapshots {
     }
 
     /**
-     * The members in force are others than before: from now on these are asked for a state, if there is none.
+     * The configuration has changed. If Machine has no state, these members are asked from now on.
      *
-     * @param members all of them
+     * @param members the current configuration
      * @param now the monotonic clock
      */
     public List<Effect> membersAre(Members members, long now) {
@@ -91,7 +90,7 @@ public final class Snapshots {
     /**
      * The Machine has taken a snapshot. It takes no other before {@link Effect.TakeEnded}.
      *
-     * @param image what it is at {@code last}
+     * @param image its state at {@code last}
      * @param last the last entry that is included
      */
     public List<Effect> taken(Object image, EntryId last) {
@@ -105,11 +104,11 @@ public final class Snapshots {
     }
 
     /**
-     * What was taken is encoded.
+     * The local snapshot has been encoded.
      *
      * @param last the last entry that is included
-     * @param bytes all bytes
-     * @param checksum {@link Blocks#checksum} of the bytes, computed where they were made
+     * @param bytes the encoded snapshot
+     * @param checksum {@link Blocks#checksum} of the bytes, computed by the encoder
      */
     public List<Effect> encoded(EntryId last, Blocks bytes, long checksum) {
         if (bytes.size() > settings.bytesMax()) {
@@ -124,10 +123,10 @@ public final class Snapshots {
     }
 
     /**
-     * What was taken cannot be encoded. The log grows until a later one can.
+     * The local snapshot could not be encoded. The log grows until a later one succeeds.
      *
      * @param last the last entry that is included
-     * @param why what went wrong, and the way out, as a clause
+     * @param why the problem and the remedy, as a clause
      */
     public List<Effect> encodingFailed(EntryId last, String why) {
         out.warn("The snapshot at " + last + " is not kept: " + why + ".");
@@ -157,7 +156,7 @@ public final class Snapshots {
     public List<Effect> saveFailed(long index, String why, long now) {
         SaveQueue.Job failed = saves.ended(index);
         out.warn("The snapshot at " + failed.last() + " could not be saved (" + why
-                + "); look at this node's disk. The log is kept meanwhile.");
+                + "). Check this node's disk. The log is retained until a snapshot is saved.");
         if (failed.pulled()) {
             receiver.storeFailed(now);
         } else {
@@ -169,7 +168,7 @@ public final class Snapshots {
     }
 
     /**
-     * The Log's record over a snapshot is durable: what lies below is no longer needed.
+     * Log's record of a snapshot is durable, so older snapshots can be deleted.
      *
      * @param index the index of that snapshot
      */
@@ -180,9 +179,9 @@ public final class Snapshots {
     }
 
     /**
-     * The Log was offered a snapshot by its leader.
+     * Downloads a snapshot that the leader has offered to Log.
      *
-     * @param offer where it is held
+     * @param offer the snapshot and its holder
      * @param now the monotonic clock
      */
     public List<Effect> fetch(Held offer, long now) {
@@ -191,7 +190,7 @@ public final class Snapshots {
     }
 
     /**
-     * Takes a message of another node's Snapshots.
+     * Handles a message from another node's Snapshots.
      *
      * @param from the sender
      * @param message the message
@@ -221,8 +220,8 @@ public final class Snapshots {
     /**
      * The store has read a snapshot.
      *
-     * @param id which one
-     * @param bytes its bytes, whose checksum fits the id; null if there are none
+     * @param id the snapshot
+     * @param bytes its bytes, whose checksum matches the id; null if it could not be read
      * @param now the monotonic clock
      */
     public List<Effect> loaded(SnapshotId id, @Nullable Blocks bytes, long now) {
@@ -230,8 +229,8 @@ public final class Snapshots {
         if (!sender.loaded(id, bytes, held, now) && held != null && id.equals(held.id())) {
             newest = null;
             out.emit(new Effect.Lost(id));
-            out.warn("The snapshot at " + held.last() + " can no longer be read here and another one is taken; look at"
-                    + " this node's disk.");
+            out.warn("The snapshot at " + held.last() + " can no longer be read here, so a new one will be taken."
+                    + " Check this node's disk.");
             if (replacement == null) {
                 replacement = new LostSnapshotReplacement(settings, out, id.index(), now);
             }
@@ -241,11 +240,11 @@ public final class Snapshots {
     }
 
     /**
-     * The pulled snapshot is decoded.
+     * The downloaded snapshot has been decoded.
      *
-     * @param last the last entry that it says it includes
-     * @param members the members in force there
-     * @param image for the Machine
+     * @param last the last entry that it claims to include
+     * @param members the configuration at that entry
+     * @param image the decoded state, for Machine
      * @param now the monotonic clock
      */
     public List<Effect> decoded(EntryId last, Members members, Object image, long now) {
@@ -258,7 +257,7 @@ public final class Snapshots {
     }
 
     /**
-     * The pulled snapshot cannot be decoded, or is none of this group.
+     * The downloaded snapshot cannot be decoded, or belongs to another group.
      *
      * @param why what is wrong with it
      * @param now the monotonic clock
@@ -269,7 +268,7 @@ public final class Snapshots {
     }
 
     /**
-     * The Log has installed the snapshot that was handed to it.
+     * Log has installed the downloaded snapshot.
      *
      * @param index its index
      */
@@ -283,7 +282,7 @@ public final class Snapshots {
     }
 
     /**
-     * The Log had no use for the snapshot that was handed to it.
+     * Log did not need the downloaded snapshot.
      *
      * @param index its index
      */
@@ -293,14 +292,14 @@ public final class Snapshots {
         return out.take();
     }
 
-    /** Somebody on this node wants a snapshot. */
+    /** Handles a local request to take a snapshot. */
     public List<Effect> requested() {
         out.emit(new Effect.TakeNow());
         return out.take();
     }
 
     /**
-     * The time of {@link #wakeAt} has come, or may have come.
+     * Handles the timers that are due. May be called before {@link #wakeAt}.
      *
      * @param now the monotonic clock
      */
@@ -316,7 +315,7 @@ public final class Snapshots {
         return out.take();
     }
 
-    /** {@return when {@link #wake} is to be called, on the monotonic clock; {@link Long#MAX_VALUE} for never} */
+    /** {@return when to call {@link #wake}, on the monotonic clock; {@link Long#MAX_VALUE} for never} */
     public long wakeAt() {
         long at = Deadline.earlier(receiver.wakeAt(), sender.wakeAt());
         at = replacement == null ? at : Deadline.earlier(at, replacement.askAt());
@@ -324,7 +323,7 @@ public final class Snapshots {
     }
 
     /**
-     * {@return how far the snapshots are that travel}
+     * {@return the progress of the snapshot transfers}
      *
      * @param now the monotonic clock
      */
@@ -333,12 +332,12 @@ public final class Snapshots {
                 receiver.view(now), sender.view(), failure == null || holds(failure.index()) ? null : failure);
     }
 
-    /** {@return the newest snapshot that this node holds, durable; null if there is none} */
+    /** {@return the newest durable snapshot on this node; null if there is none} */
     public @Nullable Held newest() {
         return newest;
     }
 
-    /** Who asks in vain asks again, and then it may be there. */
+    /** Offers a snapshot that reaches the index, or takes one for the requester's next retry. */
     private void wanted(Peer from, long index, long now) {
         Held held = newest;
         if (held != null && held.id().index() >= index) {
@@ -355,8 +354,8 @@ public final class Snapshots {
     }
 
     /**
-     * Never saves at an index that a durable snapshot reaches: Pekko deletes what has the number of a save that failed,
-     * and that would be the durable one.
+     * Never saves at an index that a durable snapshot reaches. After a failed save, Pekko deletes the snapshot with
+     * that sequence number, which would be the durable one.
      */
     private void saveNext() {
         for (SaveQueue.Job job = saves.next(); job != null; job = saves.next()) {
@@ -403,7 +402,7 @@ public final class Snapshots {
         }
     }
 
-    /** The one that was pulled is the newest now: the Log, should it lead, would offer one that is no longer served. */
+    /** Tells Log the newest snapshot after a download. As leader, it would otherwise offer one that is not served. */
     private void tellLog() {
         if (newest != null) {
             out.emit(new Effect.Compact(newest));

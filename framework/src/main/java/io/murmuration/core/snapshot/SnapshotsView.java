@@ -7,17 +7,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the snapshots are that travel from and to a {@link Snapshots} at one moment.
+ * The progress of a replica's snapshot transfers at one moment.
  *
- * @param coming what this node pulls, or null
- * @param served who pulls from this node, or did
- * @param failure why this node's last own snapshot failed; null once a snapshot reaches that far
+ * @param coming the snapshot that this node is downloading, or null
+ * @param served current and past downloads from this node
+ * @param failure why the last local snapshot failed; null once a snapshot reaches its index
  */
 public record SnapshotsView(
         @Nullable Coming coming,
         List<Served> served,
         @Nullable Failure failure) {
-    /** Nothing travels. */
+    /** No transfers. */
     public static final SnapshotsView NONE = new SnapshotsView(null, List.of());
 
     /** Copies the list. */
@@ -28,15 +28,15 @@ public record SnapshotsView(
     /**
      * A view without a failed snapshot.
      *
-     * @param coming what this node pulls, or null
-     * @param served who pulls from this node, or did
+     * @param coming the snapshot that this node is downloading, or null
+     * @param served current and past downloads from this node
      */
     public SnapshotsView(@Nullable Coming coming, List<Served> served) {
         this(coming, served, null);
     }
 
     /**
-     * A snapshot of this node that was not kept.
+     * A local snapshot that failed.
      *
      * @param index its index
      * @param why the problem and the remedy, as a clause
@@ -44,34 +44,34 @@ public record SnapshotsView(
     public record Failure(long index, String why) {}
 
     /**
-     * A snapshot on its way here. Times are in nanoseconds.
+     * A snapshot that this node is downloading. Times are in nanoseconds.
      *
-     * @param held which one
-     * @param received how many of its bytes are here
-     * @param lasts since when it is pulled
-     * @param stillness for how long no byte has come
+     * @param held the snapshot
+     * @param received the number of bytes received
+     * @param lasts the time since the download started
+     * @param stillness the time since the last chunk arrived
      */
     public record Coming(Held held, long received, long lasts, long stillness) {
-        /** {@return whether it is all here, and is being put in place} */
+        /** {@return whether the download is complete and is being installed} */
         public boolean whole() {
             return received == held.size();
         }
     }
 
     /**
-     * A snapshot on its way from here.
+     * A snapshot that another node downloads from this one.
      *
-     * @param to who pulls
+     * @param to the receiver
      * @param index the last index that it includes
-     * @param received how many of its bytes that node is known to have
-     * @param size its bytes
+     * @param received the number of bytes that the receiver is known to have
+     * @param size its size in bytes
      */
     public record Served(Peer to, long index, long received, long size) {}
 
     /**
-     * {@return what another node has of the snapshot that it pulls from here}
+     * {@return the progress of a node's download from this one, if known}
      *
-     * @param to who pulls
+     * @param to the receiver
      */
     public Optional<Served> servedTo(Peer to) {
         return served.stream().filter(one -> one.to().equals(to)).findFirst();

@@ -6,11 +6,11 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotWanted;
 import java.util.List;
 
 /**
- * Mutable. A Machine without a state: the other members are asked for a snapshot, in turn, one each T, until one is
- * installed.
+ * Requests a snapshot for a Machine that has no state. It asks the other members in turn, one per T, until a snapshot
+ * is installed. Not thread-safe.
  */
 final class StateRequester {
-    /** Said once this is long in vain, and again after each {@link #WARN_EVERY} asks. */
+    /** Warns after this many unsuccessful requests, and again after every {@link #WARN_EVERY} more. */
     static final int WARN_FIRST = 20;
 
     static final int WARN_EVERY = 240;
@@ -29,15 +29,15 @@ final class StateRequester {
         this.others = List.copyOf(others);
         this.askAt = now;
         if (this.others.isEmpty()) {
-            out.warn("This replica has no state, and there is no other member that could give it a snapshot that"
+            out.warn("This replica has no state, and there is no other member to send it a snapshot that"
                     + " reaches index " + index
-                    + ". If this version of the application cannot read the one that is here, as is"
-                    + " said before, deploy one that can: nothing is lost. Only if it is lost or damaged, restore this"
-                    + " node's data folder from a copy.");
+                    + ". If this version of the application cannot read the local snapshot (see the earlier log"
+                    + " messages), deploy one that can: nothing is lost. Only if the snapshot is missing or corrupt,"
+                    + " restore this node's data directory from a copy.");
         }
     }
 
-    /** The least index that the snapshot must include. */
+    /** The lowest index that the snapshot must include. */
     long index() {
         return index;
     }
@@ -46,12 +46,12 @@ final class StateRequester {
         return others.isEmpty() ? Deadline.NEVER : askAt;
     }
 
-    /** The members have changed: who has left gives nothing. */
+    /** Updates the members to ask after a configuration change. */
     void others(List<Peer> present) {
         others = List.copyOf(present);
     }
 
-    /** Asks the next one if it is time to, unless a snapshot is on its way. */
+    /** Asks the next member if a request is due, unless a download is in progress. */
     void wake(boolean busy, long now) {
         if (!Deadline.due(askAt(), now)) {
             return;
@@ -64,11 +64,11 @@ final class StateRequester {
         out.emit(new Effect.Send(next.node(), new SnapshotWanted(index)));
         if (asks % WARN_EVERY == WARN_FIRST) {
             out.warn("This replica has lost its state and waits for a snapshot that reaches index " + index
-                    + ", which none of " + others + " has given so far; start them, and see that they are reachable.");
+                    + ", which none of " + others + " has provided so far. Check that they are running and reachable.");
         }
     }
 
-    /** The one that was asked has nothing after all. */
+    /** Makes the next request due now, because the last member no longer has its snapshot. */
     void askNow(long now) {
         askAt = now;
     }

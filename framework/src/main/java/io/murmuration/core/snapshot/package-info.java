@@ -1,5 +1,5 @@
 /**
- * Snapshots: kept, served and pulled (§7, thesis 5.1): pure rules, no Pekko, no clock, no I/O.
+ * Saving, sending and installing snapshots (§7, thesis 5.1): pure rules, no Pekko, no clock, no I/O.
  *
  * <p>Internal. A type of this package may change in any build unless an API signature, the docs or a
  * {@code reference.conf} names it.

@@ -265,7 +265,7 @@ class SnapshotsTest {
 
         Effect last = only(feed(offer, other));
 
-        assertThat(last.toString()).contains("checksum", "asked for anew");
+        assertThat(last.toString()).contains("checksum", "fetched again");
         assertThat(core.fetch(offer, now)).containsExactly(pull(offer, 0));
     }
 
@@ -493,7 +493,8 @@ class SnapshotsTest {
         List<Effect> alone = core.seed(7, List.of(), now);
 
         assertThat(only(alone)).isInstanceOf(Effect.Warn.class);
-        assertThat(only(alone).toString()).contains("deploy one that can: nothing is lost", "Only if it is lost");
+        assertThat(only(alone).toString())
+                .contains("deploy one that can: nothing is lost", "Only if the snapshot is" + " missing");
     }
 
     @Test

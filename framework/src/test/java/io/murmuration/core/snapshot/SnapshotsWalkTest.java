@@ -381,7 +381,7 @@ class SnapshotsWalkTest {
 
             @Override
             public void warn(Effect.Warn effect) {
-                assertThat(effect.what()).doesNotContain("thrown away", "not installed");
+                assertThat(effect.what()).doesNotContain("discarded", "not installed");
             }
         }
     }
