@@ -13,14 +13,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The asker's side of an operator's orders. Mutable, bounded. An order is said each T / 2 until it is settled or
- * declined: a lost answer, or another leader, costs time and nothing else.
+ * Sends admin requests to the leader, and repeats each one every T / 2 until it is settled or declined. A lost reply or
+ * a leader change therefore costs only time. Not thread-safe.
  *
- * <p>Each leader gives a ticket first, and is told with it that the order is still wanted. What a leader says counts
- * only while its ticket is the latest: one that was cut off since may decline what another one is doing.
+ * <p>Each leader first issues a ticket, which the client returns to confirm that it is still waiting. A leader's
+ * replies count only while its ticket is the latest: an isolated former leader may decline a request that its successor
+ * is executing.
  */
 final class AdminRequestTracker {
-    /** So many orders may wait; operators are few. */
+    /** The maximum number of pending admin requests. */
     static final int ORDERS_MAX = 64;
 
     private final ClientSettings settings;
@@ -29,24 +30,24 @@ final class AdminRequestTracker {
     private final TreeMap<Long, Open> open = new TreeMap<>();
     private long turn;
 
-    /** One order that is not settled. Mutable. */
+    /** A pending admin request. */
     private static final class Open {
         final Request request;
         final Order order;
-        long sayAt;
-        boolean said;
+        long sendAt;
+        boolean sent;
         boolean unanswered;
-        /** What the leader said last, if it has taken the order. */
+        /** The leader's latest progress message, or null if no leader has accepted the request. */
         @Nullable
         String how;
-        /** What the latest leader has given. */
+        /** The ticket from the latest leader. */
         @Nullable
         Ticket ticket;
 
         Open(Request request, Order order, long now) {
             this.request = request;
             this.order = order;
-            this.sayAt = now;
+            this.sendAt = now;
         }
     }
 
@@ -65,7 +66,7 @@ final class AdminRequestTracker {
         open.put(request.number(), new Open(request, order, now));
     }
 
-    /** Says what is due, to the leader as far as it is known. */
+    /** Sends the requests that are due to the presumed leader. */
     void send(long now, List<Effect> out) {
         if (open.isEmpty() || search.paused()) {
             return;
@@ -75,26 +76,26 @@ final class AdminRequestTracker {
         }
         if (turn != search.turns()) {
             turn = search.turns();
-            open.values().forEach(each -> each.sayAt = now);
+            open.values().forEach(each -> each.sendAt = now);
         }
         for (Open each : open.values()) {
-            if (Deadline.due(each.sayAt, now)) {
-                each.sayAt = now + settings.tNanos() / 2;
-                each.said = true;
+            if (Deadline.due(each.sendAt, now)) {
+                each.sendAt = now + settings.tNanos() / 2;
+                each.sent = true;
                 each.unanswered = true;
                 search.asking();
-                long patience = Math.max(1, (each.request.deadline() - now) / 1_000_000);
+                long timeoutMillis = Math.max(1, (each.request.deadline() - now) / 1_000_000);
                 out.add(new Effect.Send(
                         search.node(),
-                        new ClientRpc.Control(life, each.request.number(), each.order, patience, each.ticket)));
+                        new ClientRpc.Control(life, each.request.number(), each.order, timeoutMillis, each.ticket)));
             }
         }
     }
 
-    /** Whether something that was said to this node is still unanswered when it is to be said again. */
+    /** Whether a request to the current target is still unanswered when its resend is due. */
     private boolean silenceSince(long now) {
         return turn == search.turns()
-                && open.values().stream().anyMatch(each -> each.unanswered && Deadline.due(each.sayAt, now));
+                && open.values().stream().anyMatch(each -> each.unanswered && Deadline.due(each.sendAt, now));
     }
 
     void ruled(String from, ClientRpc.Ruled ruled, long now, List<Effect> out) {
@@ -106,7 +107,7 @@ final class AdminRequestTracker {
         if (ruling instanceof Ruling.NotLeader elsewhere) {
             if (asked.unanswered && from.equals(search.node())) {
                 asked.unanswered = false;
-                asked.sayAt = now;
+                asked.sendAt = now;
                 search.refused(ClientRpc.Refusal.NOT_LEADER, elsewhere.leader(), now);
             }
             return;
@@ -132,16 +133,16 @@ final class AdminRequestTracker {
         }
     }
 
-    /** A leader asks whether this is still wanted: it is, and it is said so at once. */
+    /** Stores a leader's ticket and resends the request with it immediately. */
     private void confirm(Open asked, String from, Ticket ticket, long now) {
         Ticket before = asked.ticket;
         if (before != null && !ticket.after(before)) {
-            // A copy, or somebody who does not know yet that another one leads.
+            // A duplicate, or a ticket from a stale leader.
             return;
         }
         asked.ticket = ticket;
         asked.unanswered = false;
-        asked.sayAt = now;
+        asked.sendAt = now;
         search.answeredBy(from);
     }
 
@@ -152,9 +153,9 @@ final class AdminRequestTracker {
         }
         for (Open each : open.values()) {
             at = Deadline.earlier(at, each.request.deadline());
-            // What was never said, or is said when the pause ends, goes with the event that makes it possible.
-            if (each.said && !search.paused()) {
-                at = Deadline.earlier(at, each.sayAt);
+            // A request that is unsent or paused needs no timer: the event that unblocks it also sends it.
+            if (each.sent && !search.paused()) {
+                at = Deadline.earlier(at, each.sendAt);
             }
         }
         return at;
@@ -176,7 +177,7 @@ final class AdminRequestTracker {
         if (how != null) {
             return new Effect.Fail(number, Failure.UNKNOWN, ErrorMessages.orderOpen(settings.group(), how));
         }
-        return order.said
+        return order.sent
                 ? new Effect.Fail(
                         number,
                         Failure.UNKNOWN,
@@ -191,8 +192,8 @@ final class AdminRequestTracker {
         List<Open> left = new ArrayList<>(open.values());
         open.clear();
         for (Open each : left) {
-            Failure failure = each.said ? Failure.UNKNOWN : Failure.CLOSED;
-            String sentence = each.said
+            Failure failure = each.sent ? Failure.UNKNOWN : Failure.CLOSED;
+            String sentence = each.sent
                     ? ErrorMessages.orderOpen(settings.group(), why)
                     : ErrorMessages.closed(settings.group(), why);
             out.add(new Effect.Fail(each.request.number(), failure, sentence));

@@ -12,9 +12,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a Gateway decides: whom to ask, what to send again, and what may honestly be said of it (§8, thesis 6.3 and
- * 6.4). Mutable; one method for each message, each returns the effects in the order in which they are to be performed.
- * Every request ends by its deadline, with an answer or with a failure that is true.
+ * Makes a Gateway's decisions: which node to contact, what to retry, and which outcome to report (§8, thesis 6.3 and
+ * 6.4). Every request completes by its deadline, with a reply or with a failure that correctly states whether it may
+ * have taken effect.
+ *
+ * <p>There is one method per message, and each returns the effects to perform, in order. Not thread-safe.
  */
 public final class Client {
     private static final String RECOVERING = "The replica is being started.";
@@ -26,7 +28,7 @@ public final class Client {
     private final RandomGenerator random;
     private final AdminRequestTracker adminRequests;
     private final String group;
-    /** Only a node without a replica has any. */
+    /** Created on the first remote query. Only a node without a replica sends those. */
     private @Nullable QueryTracker queries;
 
     private List<String> nodes;
@@ -37,10 +39,10 @@ public final class Client {
     private @Nullable String closed;
 
     /**
-     * A client that knows nobody yet.
+     * Creates a client that does not know the leader yet.
      *
-     * @param settings names and bounds
-     * @param random draws the lives; a strong one, since two Gateways must never draw the same
+     * @param settings names and limits
+     * @param random generates the instance ids; must be strong, because two Gateways must never share an id
      */
     public Client(ClientSettings settings, RandomGenerator random) {
         this.settings = settings;
@@ -55,12 +57,12 @@ public final class Client {
     }
 
     /**
-     * A caller asks for a command to be carried out.
+     * Submits a command.
      *
-     * @param request the shell's number, and how long the caller waits
+     * @param request the request's number and deadline
      * @param command the command
-     * @param now the time
-     * @return what to do
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> ask(Request request, Encoded command, long now) {
         List<Effect> out = new ArrayList<>(0);
@@ -72,11 +74,11 @@ public final class Client {
     }
 
     /**
-     * A caller wants to read linearizably.
+     * Starts a linearizable read.
      *
-     * @param request the shell's number, and how long the caller waits
-     * @param now the time
-     * @return what to do
+     * @param request the request's number and deadline
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> read(Request request, long now) {
         List<Effect> out = new ArrayList<>(0);
@@ -88,11 +90,11 @@ public final class Client {
     }
 
     /**
-     * A caller wants to read what this node has.
+     * Starts a read of this node's state, which may be stale.
      *
-     * @param request the shell's number, and how long the caller waits
-     * @param now the time
-     * @return what to do
+     * @param request the request's number and deadline
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> readLocal(Request request, long now) {
         List<Effect> out = new ArrayList<>(0);
@@ -103,12 +105,12 @@ public final class Client {
     }
 
     /**
-     * A caller asks a typed query, which another node is to answer.
+     * Submits a typed query for another node to answer.
      *
-     * @param request the shell's number, and how long the caller waits
+     * @param request the request's number and deadline
      * @param query the query
-     * @param now the time
-     * @return what to do
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> query(Request request, Encoded query, long now) {
         List<Effect> out = new ArrayList<>(0);
@@ -119,12 +121,12 @@ public final class Client {
     }
 
     /**
-     * An operator orders something of the group.
+     * Submits an admin request.
      *
-     * @param request the shell's number, and how long the operator waits
-     * @param order what is to be
-     * @param now the time
-     * @return what to do
+     * @param request the request's number and deadline
+     * @param order the requested operation
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> order(Request request, Order order, long now) {
         List<Effect> out = new ArrayList<>(0);
@@ -145,11 +147,11 @@ public final class Client {
     }
 
     /**
-     * Who is to be asked from now on: the members of the group, as far as they are known.
+     * Updates the nodes to contact. An empty list is ignored.
      *
-     * @param members their names
-     * @param now the time
-     * @return what to do
+     * @param members the names of the known members
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> members(List<String> members, long now) {
         if (members.isEmpty()) {
@@ -164,12 +166,12 @@ public final class Client {
     }
 
     /**
-     * The process of a node has ended, as it seems: who waits for its answer asks others at once. If it has not, that
-     * costs a message.
+     * Handles a hint that a node's process has ended: requests that wait for it go to other nodes immediately. A false
+     * hint costs one message.
      *
-     * @param node its name
-     * @param now the time
-     * @return what to do
+     * @param node the node's name
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> gone(String node, long now) {
         if (node.equals(search.node())) {
@@ -182,10 +184,10 @@ public final class Client {
     }
 
     /**
-     * The mailbox has been drained since {@link Effect.FlushSoon}.
+     * Sends waiting requests. Called when the mailbox has been drained after {@link Effect.FlushSoon}.
      *
-     * @param now the time
-     * @return what to do
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> flush(long now) {
         flushing = false;
@@ -193,10 +195,10 @@ public final class Client {
     }
 
     /**
-     * The time {@link #wakeAt} has come (or not: being woken too often does no harm).
+     * Expires and retries requests at {@link #wakeAt}. Additional calls are harmless.
      *
-     * @param now the time
-     * @return what to do
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> wake(long now) {
         List<Effect> out = new ArrayList<>();
@@ -214,7 +216,7 @@ public final class Client {
     }
 
     /**
-     * When to {@link #wake} if nothing else happens.
+     * Returns when to call {@link #wake} if no other message arrives.
      *
      * @return a time, or {@code Long.MAX_VALUE} for never
      */
@@ -225,12 +227,12 @@ public final class Client {
     }
 
     /**
-     * This node's Election says who leads.
+     * Records the leader that this node's Election reports.
      *
      * @param term the term
-     * @param leader the node that leads it, or null if none is known
-     * @param now the time
-     * @return what to do
+     * @param leader the leader of that term, or null if none is known
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> leaderIs(long term, @Nullable String leader, long now) {
         search.heard(term, leader);
@@ -238,11 +240,11 @@ public final class Client {
     }
 
     /**
-     * The replica of this node runs, so the group's id is known and there is a Machine.
+     * Records that this node's replica is running, so the group id is known and a Machine exists.
      *
-     * @param another whether the group's id is another one than before: what this client knew of sessions is void then
-     * @param now the time
-     * @return what to do
+     * @param another whether the group id has changed, which invalidates the session
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> up(boolean another, long now) {
         List<Effect> out = new ArrayList<>();
@@ -250,17 +252,18 @@ public final class Client {
             return out;
         }
         join(another, now, out);
-        search.deaf();
+        search.forgetElection();
         reads.up(out);
         return proceed(now, out);
     }
 
     /**
-     * The group's id is known, although no replica runs on this node: commands go to the others, reads still wait.
+     * Records that the group id is known although no replica runs on this node. Commands go to other nodes, and reads
+     * keep waiting.
      *
-     * @param another whether the group's id is another one than before: what this client knew of sessions is void then
-     * @param now the time
-     * @return what to do
+     * @param another whether the group id has changed, which invalidates the session
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> known(boolean another, long now) {
         List<Effect> out = new ArrayList<>();
@@ -271,11 +274,11 @@ public final class Client {
     }
 
     /**
-     * The group has these members. Whoever leads is looked for among them from now on, whoever founded the group.
+     * Updates the configuration. The leader search uses its voters from now on, instead of the initial members.
      *
-     * @param members the members in force as far as this node knows
-     * @param now the time
-     * @return what to do
+     * @param members the current configuration as this node knows it
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> membersAre(Members members, long now) {
         return members(members.votingNodes(), now);
@@ -290,8 +293,8 @@ public final class Client {
     }
 
     /**
-     * Whether a replica that does not run is reading its journal, so that local reads wait for it. Called before
-     * {@link #down}.
+     * Records whether the replica is down because it is reading its journal, in which case local reads wait for it.
+     * Called before {@link #down}.
      *
      * @param recovering false if it is down for another reason
      */
@@ -300,27 +303,27 @@ public final class Client {
     }
 
     /**
-     * The replica of this node does not run. Commands go on if the group's id is known.
+     * Records that this node's replica is not running. Commands continue if the group id is known.
      *
-     * @param why what happened, as a sentence
-     * @param now the time
-     * @return what to do
+     * @param why the reason, as a sentence
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> down(String why, long now) {
         List<Effect> out = new ArrayList<>();
         whyDown = why;
-        search.deaf();
+        search.forgetElection();
         reads.down(why, out);
         return proceed(now, out);
     }
 
     /**
-     * A node answers.
+     * Handles a reply from a node.
      *
-     * @param from the node
-     * @param answer what it says; what is no answer to a client is ignored
-     * @param now the time
-     * @return what to do
+     * @param from the sender
+     * @param answer the reply; messages that are not replies to a client are ignored
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> received(String from, ClientRpc answer, long now) {
         List<Effect> out = new ArrayList<>();
@@ -345,10 +348,10 @@ public final class Client {
     }
 
     /**
-     * The Machine has carried out reads; their callers have been answered.
+     * Releases reads that the Machine has executed and answered.
      *
-     * @param handedOver the number of the {@link Effect.Query} that named them
-     * @return what to do
+     * @param handedOver the number of the {@link Effect.Query} that listed them
+     * @return the effects to perform
      */
     public List<Effect> readsDone(long handedOver) {
         reads.done(handedOver);
@@ -356,11 +359,12 @@ public final class Client {
     }
 
     /**
-     * Nothing is answered any more: what is open fails honestly, and what comes from now on fails at once.
+     * Closes the client. Pending requests fail, with an unknown outcome if they may have taken effect. Later requests
+     * fail immediately.
      *
-     * @param why what is being stopped, as a sentence
-     * @param now the time
-     * @return what to do
+     * @param why the reason, as a sentence
+     * @param now the monotonic clock
+     * @return the effects to perform
      */
     public List<Effect> close(String why, long now) {
         List<Effect> out = new ArrayList<>();
@@ -374,7 +378,7 @@ public final class Client {
         return out;
     }
 
-    /** {@return what waits on this node at this moment of the monotonic clock} */
+    /** {@return a view of this node's pending commands at the given monotonic time} */
     public ClientView view(long now) {
         return ClientView.of(commands.open(), search, settings.bytesMax(), now);
     }
@@ -394,7 +398,7 @@ public final class Client {
         }
     }
 
-    /** After each message: what can be sent by now, is. */
+    /** Sends whatever can be sent after a message has been handled. */
     private List<Effect> proceed(long now, List<Effect> out) {
         search.resume(now);
         if (joined && closed == null) {

@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What the client side of one group needs to know.
+ * The settings of one group's client.
  *
- * @param group the group's name, for sentences
- * @param node this node's name: the first one that is asked who leads
- * @param members the names of the members; they are asked in turn while nobody says who leads
+ * @param group the group's name, for messages
+ * @param node this node's name; the leader search starts here if it is a member
+ * @param members the names of the members, which are tried in turn while the leader is unknown
  * @param electionTimeout T
- * @param bytesMax the largest sum of commands that wait for their outcome
- * @param sessionIdle how long a session may be idle before the group drops it
+ * @param bytesMax the maximum total size of pending commands
+ * @param sessionIdle how long a session may be idle before it expires
  * @param crowd the busy groups of this node
  */
 public record ClientSettings(
@@ -23,50 +23,50 @@ public record ClientSettings(
         long bytesMax,
         Duration sessionIdle,
         Crowd crowd) {
-    /** The hint of {@link #retryAfter} is doubled so often at most; by then it is T anyway. */
+    /** How often {@link #retryAfter} doubles at most; by then it has reached T. */
     private static final int DOUBLINGS_MAX = 4;
 
     /**
-     * Settings for a group that is alone, and whose sessions live as long as they do by default.
+     * Creates settings with the default session expiry and without a {@link Crowd}.
      *
-     * @param group the group's name, for sentences
+     * @param group the group's name, for messages
      * @param node this node's name
      * @param members the names of the members
      * @param electionTimeout T
-     * @param bytesMax the largest sum of commands that wait for their outcome
+     * @param bytesMax the maximum total size of pending commands
      */
     public ClientSettings(String group, String node, List<String> members, Duration electionTimeout, long bytesMax) {
         this(group, node, members, electionTimeout, bytesMax, ClientRpc.SESSION_IDLE_MAX, Crowd.NONE);
     }
 
-    /** Copies the list and checks that there is somebody to ask. */
+    /** Copies the list and checks that it is not empty. */
     public ClientSettings {
         members = List.copyOf(members);
         if (members.isEmpty()) {
-            throw new IllegalArgumentException("A group has at least one member; name the members of " + group + ".");
+            throw new IllegalArgumentException("A group needs at least one member. Name the members of " + group + ".");
         }
     }
 
-    /** {@return the same for a group that is one of these} */
+    /** {@return a copy with the given crowd} */
     public ClientSettings among(Crowd others) {
         return new ClientSettings(group, node, members, electionTimeout, bytesMax, sessionIdle, others);
     }
 
-    /** T, in which all waiting is counted. */
+    /** T, the unit of all the client's timers. */
     long tNanos() {
         return electionTimeout.toNanos();
     }
 
-    /** After so long without an answer in it a session is opened again before it is used, with room to spare. */
+    /** The idle time after which a session is reopened before use, well before it can expire. */
     long renewNanos() {
         return sessionIdle.toNanos() / 6;
     }
 
     /**
-     * When it makes sense to ask again after a refusal for lack of room: T / 10, in which a leader that works commits
-     * many times what its queue holds, doubled with each further refusal until it answers, up to T.
+     * The suggested delay before a retry after an overload refusal. It starts at T / 10, in which a healthy leader
+     * drains its queue many times, and doubles with each further refusal, up to T.
      *
-     * @param refusals how often the leader has refused since it last answered
+     * @param refusals the leader's refusals since its last reply
      */
     Duration retryAfter(int refusals) {
         Duration hint =

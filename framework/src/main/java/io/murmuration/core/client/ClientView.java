@@ -4,16 +4,16 @@ import io.murmuration.core.model.ClientRpc.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Client} knows of the commands that wait on its node at one moment.
+ * A point-in-time view of a {@link Client}'s pending commands.
  *
- * @param open how many have no outcome yet
- * @param bytes their size
+ * @param open the number of commands without an outcome
+ * @param bytes their total size
  * @param bytesMax {@code murmuration.gateway-bytes-max}
- * @param oldest how long ago the oldest was asked, in nanoseconds; 0 if there is none
- * @param sentTo where the last copy of the oldest went, or null if none left
- * @param refusal why the oldest was refused last, or null
- * @param leader the node that is taken for the leader, or null if none is known
- * @param lastRefusal who refused what last, or null
+ * @param oldest the age of the oldest, in nanoseconds; 0 if there is none
+ * @param sentTo the node that the oldest was last sent to, or null if it is unsent
+ * @param refusal why the oldest was last refused, or null
+ * @param leader the presumed leader, or null if none is known
+ * @param lastRefusal the latest refusal and its sender, or null
  */
 public record ClientView(
         int open,

@@ -6,28 +6,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands without an outcome: by serial, by deadline, and those that wait to be sent. Mutable. Its owner bounds
- * it: serials are given one after the other and lie at most {@link CommandTracker#AHEAD_MAX} apart, so that a ring of
- * little more places than that holds them all.
+ * Holds the pending commands, indexed by sequence number ({@code serial}) and by deadline. The owner bounds it:
+ * sequence numbers are consecutive and at most {@link CommandTracker#AHEAD_MAX} apart, so they fit into a ring buffer.
+ * Not thread-safe.
  */
 final class CommandBacklog {
     private static final int PLACES_MIN = 16;
 
-    /** Each command at its serial, in a number of places that is a power of two. */
+    /** Indexed by sequence number modulo the length, which is a power of two. */
     private @Nullable PendingCommand[] ring = new PendingCommand[PLACES_MIN];
 
     private final DeadlineQueue<PendingCommand> deadlines = new DeadlineQueue<>();
     private int size;
     private long bytes;
 
-    /** The lowest serial without an outcome; meaningless if there is none. */
+    /** The lowest pending sequence number; undefined while the backlog is empty. */
     private long lowest;
-    /** Above the highest serial. */
+    /** The highest sequence number plus one. */
     private long end;
-    /** No command below waits to be sent. */
+    /** No command below this sequence number is waiting to be sent. */
     private long unsentFrom;
 
-    /** Adds one with a serial above all that were added since {@link #removeAll}. */
+    /** Adds a command. Its sequence number must exceed all those added since {@link #removeAll}. */
     void add(PendingCommand command) {
         long serial = command.serial;
         if (size == 0) {
@@ -73,7 +73,7 @@ final class CommandBacklog {
         bytes -= command.command.size();
     }
 
-    /** Empties it. */
+    /** Removes all commands and returns them in order. */
     List<PendingCommand> removeAll() {
         List<PendingCommand> removed = new ArrayList<>(size);
         for (long serial = lowest; removed.size() < size; serial++) {
@@ -93,8 +93,8 @@ final class CommandBacklog {
         return size == 0;
     }
 
-    /** Whether a command has left and has no outcome yet. */
-    boolean someLeft() {
+    /** Whether any pending command has been sent. */
+    boolean anySent() {
         for (long serial = lowest; size > 0 && serial < end; serial++) {
             PendingCommand command = ring[place(serial)];
             if (command != null && command.session != 0) {
@@ -104,7 +104,7 @@ final class CommandBacklog {
         return false;
     }
 
-    /** The size of all commands. */
+    /** The total size of all commands. */
     long bytes() {
         return bytes;
     }
@@ -114,7 +114,7 @@ final class CommandBacklog {
         return size > 0 && serial >= lowest && serial < end ? ring[place(serial)] : null;
     }
 
-    /** The lowest serial without an outcome, or this one if there is none. */
+    /** The lowest pending sequence number, or {@code next} if there is none. */
     long lowestOr(long next) {
         return size == 0 ? next : lowest;
     }
@@ -123,16 +123,13 @@ final class CommandBacklog {
         return size;
     }
 
-    /** The one that was asked first, or null. */
+    /** The command that was submitted first, or null. */
     @Nullable
     PendingCommand oldest() {
         return bySerial(lowest);
     }
 
-    /**
-     * What goes into the next message, serials ascending: as much as one may hold, and as the bounds of what is in
-     * flight leave room for.
-     */
+    /** The commands for the next message, in order, limited by the batch size and the send window. */
     List<PendingCommand> next(SendWindow inFlight) {
         PendingCommand command = firstUnsent();
         if (command == null || inFlight.holdsBack(this)) {
@@ -150,7 +147,7 @@ final class CommandBacklog {
         return next;
     }
 
-    /** The one with the lowest serial that waits to be sent, or null. */
+    /** The first command that is waiting to be sent, or null. */
     @Nullable
     PendingCommand firstUnsent() {
         PendingCommand first = unsentFrom(Math.max(unsentFrom, lowest));
@@ -158,7 +155,7 @@ final class CommandBacklog {
         return first;
     }
 
-    /** The next one after this that waits to be sent, or null. */
+    /** The next command after this one that is waiting to be sent, or null. */
     @Nullable
     PendingCommand unsentAfter(PendingCommand command) {
         return unsentFrom(command.serial + 1);
@@ -174,17 +171,17 @@ final class CommandBacklog {
         return null;
     }
 
-    /** No message that is waited for holds a copy of it any more, so it is to be sent again. */
+    /** Marks a command for resending, because no in-flight message contains it any more. */
     void sendAgain(PendingCommand command) {
         unsentFrom = Math.min(unsentFrom, command.serial);
     }
 
-    /** To be sent again, all of it. */
+    /** Marks all commands for resending. */
     void sendAllAgain() {
         unsentFrom = lowest;
     }
 
-    /** Whose caller stops waiting first, or null. */
+    /** The command with the earliest deadline, or null. */
     @Nullable
     PendingCommand nextToExpire() {
         return deadlines.first();

@@ -15,21 +15,23 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's side of one session at a time (§8, thesis 6.3): "The solution is for clients to assign unique serial
- * numbers to every command." Mutable. A command that has left keeps its session and serial whatever is retried; <em>not
- * applied</em> is said of it only if no copy left or each one that left was surely refused. A session lives as long as
- * this life of the Gateway, and if the Machine no longer knows it, the next one belongs to a new life. Commands that
- * were surely not applied are then retried in the new session, in the order in which they were asked.
+ * Sends and retries commands in one session at a time (§8, thesis 6.3): "The solution is for clients to assign unique
+ * serial numbers to every command." Not thread-safe.
+ *
+ * <p>A sent command keeps its session and sequence number ({@code serial}) across retries. It is reported as <em>not
+ * applied</em> only if no copy was sent or every copy was definitely refused. A session belongs to one instance id
+ * ({@code life}). If the Machine no longer knows the session, the tracker opens another under a new id, and retries the
+ * commands that were definitely not applied in their original order.
  */
 final class CommandTracker {
     /**
-     * How far serials that leave may run ahead of the lowest unanswered one: the replies that the Machine must
-     * remember. Those behind it wait here.
+     * How far sent sequence numbers may run ahead of the lowest unanswered one. This bounds the replies that the
+     * Machine must cache. Later commands wait on this node.
      */
     static final int WINDOW = 1_024;
     /** How many commands may follow an unanswered one. */
     static final int AHEAD_MAX = 64 << 10;
-    /** The commands of one message; a single larger one travels alone. */
+    /** The maximum size of the commands in one message. A larger command is sent alone. */
     static final int BATCH_BYTES_MAX = 128 << 10;
 
     private final ClientSettings settings;
@@ -40,19 +42,19 @@ final class CommandTracker {
 
     private UUID life;
     private long session;
-    /** When the session was last known to be alive; meaningless before there is one. */
+    /** When the session was last known to be alive; undefined before it is opened. */
     private long usedAt;
-    /** The Machine does not know it any more: nothing leaves in it, and what has left is still answered. */
+    /** Whether the session has ended. Nothing more is sent in it, but outcomes of sent commands are still accepted. */
     private boolean ended;
 
     private long nextSerial = 1;
     private long nextBatch = 1;
     private @Nullable Batch opening;
-    private int openingSilences;
+    private int openTimeouts;
     private long turn;
-    private long calmUntil = Deadline.NEVER;
-    /** The leader's refusals for lack of room since it last answered. */
-    private int calmings;
+    private long backoffUntil = Deadline.NEVER;
+    /** The leader's overload refusals since its last reply. */
+    private int overloads;
 
     CommandTracker(ClientSettings settings, LeaderSearch search, RandomGenerator random) {
         this.settings = settings;
@@ -62,18 +64,18 @@ final class CommandTracker {
         life = newLife();
     }
 
-    // ---- what callers ask
+    // ---- requests
 
     void ask(Request request, Encoded command, List<Effect> out) {
         long lowest = backlog.lowestOr(nextSerial);
         if (backlog.bytes() + command.size() > settings.bytesMax()) {
-            Duration after = settings.retryAfter(calmings);
+            Duration after = settings.retryAfter(overloads);
             String sentence = ErrorMessages.tooManyBytes(settings.group(), backlog.bytes(), settings.bytesMax(), after);
             out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after));
             return;
         }
         if (nextSerial - lowest > AHEAD_MAX) {
-            Duration after = settings.retryAfter(calmings);
+            Duration after = settings.retryAfter(overloads);
             String sentence = ErrorMessages.tooManySerials(settings.group(), lowest, AHEAD_MAX, after);
             out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after));
             return;
@@ -87,16 +89,16 @@ final class CommandTracker {
 
     // ---- sending
 
-    /** Sends what there is room for, serials ascending; before the first command the session is opened. */
+    /** Sends as many commands as the window allows, in order. Opens the session first if necessary. */
     void send(long now, List<Effect> out) {
         follow();
         if (ended && inFlight.isEmpty()) {
             lose(now, out);
         }
-        if (Deadline.due(calmUntil, now)) {
-            calmUntil = Deadline.NEVER;
+        if (Deadline.due(backoffUntil, now)) {
+            backoffUntil = Deadline.NEVER;
         }
-        if (ended || backlog.isEmpty() || !search.known() || search.paused() || calmUntil != Deadline.NEVER) {
+        if (ended || backlog.isEmpty() || !search.known() || search.paused() || backoffUntil != Deadline.NEVER) {
             return;
         }
         if (session == 0 || mustRenew(now)) {
@@ -109,32 +111,33 @@ final class CommandTracker {
     }
 
     /**
-     * Whether the session may have expired, although nothing was asked in it: it is opened again by the same life, so
-     * that no command is lost to that. While a command that left has no outcome its session stays what it is.
+     * Whether the session has been idle so long that it may have expired. It is then reopened under the same instance
+     * id, so that no command fails because of the expiry. The session never changes while a sent command has no
+     * outcome.
      */
     private boolean mustRenew(long now) {
-        return now - usedAt > settings.renewNanos() && !backlog.someLeft();
+        return now - usedAt > settings.renewNanos() && !backlog.anySent();
     }
 
     private void open(long now, List<Effect> out) {
         if (opening == null) {
-            opening = new Batch(nextBatch++, now, inFlight.patience(openingSilences));
+            opening = new Batch(nextBatch++, now, inFlight.timeout(openTimeouts));
             search.asking();
             out.add(new Effect.Send(search.node(), new ClientRpc.Open(life, opening.number)));
         }
     }
 
     private void propose(List<PendingCommand> commands, long now, List<Effect> out) {
-        int silences = 0;
+        int timeouts = 0;
         for (PendingCommand command : commands) {
-            silences = Math.max(silences, command.silences);
+            timeouts = Math.max(timeouts, command.timeouts);
         }
-        Batch batch = new Batch(nextBatch++, now, inFlight.patience(silences));
+        Batch batch = new Batch(nextBatch++, now, inFlight.timeout(timeouts));
         List<ClientRpc.Proposal> proposals = new ArrayList<>(commands.size());
         for (PendingCommand command : commands) {
             if (command.session != 0 && command.session != session) {
-                throw new InvariantViolation("A command that left as serial " + command.serial + " of session "
-                        + command.session + " must not leave again in session " + session + ".");
+                throw new InvariantViolation("A command that was sent as sequence number " + command.serial
+                        + " of session " + command.session + " must not be resent in session " + session + ".");
             }
             if (command.session == 0) {
                 command.session = session;
@@ -144,26 +147,26 @@ final class CommandTracker {
             command.copies.leaves(batch.number);
             proposals.add(new ClientRpc.Proposal(command.serial, command.command));
         }
-        inFlight.depart(batch, commands);
+        inFlight.sent(batch, commands);
         search.asking();
         long lowest = backlog.lowestOr(nextSerial);
         out.add(new Effect.Send(search.node(), new ClientRpc.Propose(life, batch.number, session, lowest, proposals)));
     }
 
-    /** If somebody else is to be asked by now, all that has no outcome is to be sent there. */
+    /** Marks all pending commands for resending if the leader search has changed its target. */
     private void follow() {
         if (turn == search.turns()) {
             return;
         }
         turn = search.turns();
         opening = null;
-        calmUntil = Deadline.NEVER;
-        calmings = 0;
-        inFlight.landAll();
+        backoffUntil = Deadline.NEVER;
+        overloads = 0;
+        inFlight.releaseAll();
         backlog.sendAllAgain();
     }
 
-    // ---- answers
+    // ---- replies
 
     void opened(String from, ClientRpc.Opened opened, long now, List<Effect> out) {
         if (!opened.life().equals(life) || (session != 0 && !renewedBy(opened, now))) {
@@ -176,11 +179,11 @@ final class CommandTracker {
         session = opened.session();
         usedAt = now;
         opening = null;
-        openingSilences = 0;
+        openTimeouts = 0;
         search.answeredBy(from);
     }
 
-    /** A session is numbered by the index at which it was opened, so an older one is only a late answer. */
+    /** A session's id is the index at which it was opened, so a lower id is only a late reply. */
     private boolean renewedBy(ClientRpc.Opened opened, long now) {
         return mustRenew(now) && opened.session() >= session;
     }
@@ -191,9 +194,9 @@ final class CommandTracker {
         }
         search.answeredBy(from);
         usedAt = now;
-        // Not calmUntil: a leader that is busy answering must not be sent at once what it has just refused for lack of
-        // room.
-        calmings = 0;
+        // Keep backoffUntil: a leader that is busy replying must not immediately get back the commands that it has just
+        // refused as overloaded.
+        overloads = 0;
         for (Outcome outcome : outcomes.outcomes()) {
             ended |= outcome.reply() instanceof Reply.SessionUnknown;
             PendingCommand command = backlog.bySerial(outcome.serial());
@@ -211,7 +214,7 @@ final class CommandTracker {
         }
         remove(command);
         if (outcome.reply() instanceof Reply.Forgotten) {
-            unknown(command, now, "the group no longer remembers it", out);
+            unknown(command, now, "the group no longer remembers its reply", out);
         } else {
             out.add(new Effect.Answer(command.request.number(), outcome.index(), outcome.reply()));
         }
@@ -223,13 +226,13 @@ final class CommandTracker {
      */
     private void refusedWithItsSession(PendingCommand command, long now, List<Effect> out) {
         if (command.copies.oneAtMost()) {
-            inFlight.land(command);
+            inFlight.release(command);
             command.copies.onlyOneRefused();
             command.refusal = null;
             command.sessionEnded = ErrorMessages.sessionEnded(settings.group(), command);
         } else {
             remove(command);
-            unknown(command, now, "the session had ended when the last of them was applied", out);
+            unknown(command, now, "the session had ended when the last copy was committed", out);
         }
     }
 
@@ -256,61 +259,62 @@ final class CommandTracker {
                 unsupported(command, from, now, out);
             } else if (open) {
                 current = true;
-                inFlight.land(command);
+                inFlight.release(command);
                 backlog.sendAgain(command);
             }
         }
-        // A refusal of what was sent to somebody else before says nothing about the node that is being asked now.
+        // A refusal of an earlier attempt says nothing about the current target.
         if (!current) {
             return;
         }
         if (refused.refusal() == ClientRpc.Refusal.OVERLOADED) {
             search.overloaded(from);
-            calmUntil = now + Math.min(2 * settings.tNanos(), (settings.tNanos() / 5) << calmings);
-            calmings = Math.min(calmings + 1, 5);
+            backoffUntil = now + Math.min(2 * settings.tNanos(), (settings.tNanos() / 5) << overloads);
+            overloads = Math.min(overloads + 1, 5);
         } else {
             search.refused(refused.refusal(), refused.leader(), now);
         }
     }
 
-    /** Another leader may know its type, but nobody can say when there is one: its asker hears of it now. */
+    /** Fails the command now: a later leader may know its type, but there is no telling when one is elected. */
     private void unsupported(PendingCommand command, String leader, long now, List<Effect> out) {
         remove(command);
         if (command.copies.mayTakeEffect()) {
-            unknown(command, now, "the node that leads now does not know its type", out);
+            unknown(command, now, "the current leader does not know its type", out);
         } else {
             fail(command, Failure.UNSUPPORTED, ErrorMessages.unknownType(settings.group(), leader, command), out);
         }
     }
 
     /**
-     * The Machine does not know the session. A command that may have been applied is unknown: a new session could not
-     * recognize it as a duplicate. All others go on in the session of a new life.
+     * Abandons a session that the Machine no longer knows. A command that may have been applied gets an unknown
+     * outcome, because a new session could not deduplicate it. All others continue in a new session, under a new
+     * instance id.
      */
     void lose(long now, List<Effect> out) {
         if (session != 0) {
             out.add(new Effect.Report("lost session " + session + " (the group no longer knows it)"));
         }
         List<PendingCommand> all = backlog.removeAll();
-        inFlight.landAll();
+        inFlight.releaseAll();
         life = newLife();
         session = 0;
         ended = false;
         opening = null;
-        openingSilences = 0;
+        openTimeouts = 0;
         nextSerial = 1;
         for (PendingCommand command : all) {
             if (command.copies.mayTakeEffect()) {
-                unknown(command, now, "the session has ended meanwhile", out);
+                unknown(command, now, "the session has since ended", out);
             } else {
                 backlog.add(command.inNextSession(nextSerial++));
             }
         }
     }
 
-    // ---- time
+    // ---- timers
 
-    /** When {@link #expire}, {@link #retry} or {@link #send} has something to do, if nothing else happens. */
+    /** When {@link #expire}, {@link #retry} or {@link #send} next has work, if no message arrives. */
     long wakeAt() {
         PendingCommand first = backlog.nextToExpire();
         if (first == null) {
@@ -318,32 +322,32 @@ final class CommandTracker {
         }
         long at = Deadline.earlier(first.request.deadline(), inFlight.retryAt());
         at = Deadline.earlier(at, opening == null ? Deadline.NEVER : opening.retryAt);
-        return Deadline.earlier(at, calmUntil);
+        return Deadline.earlier(at, backoffUntil);
     }
 
-    /** Releases the commands whose callers no longer wait, and says honestly what is known of them. */
+    /** Fails the commands whose deadline has passed, with an unknown outcome if they may have taken effect. */
     void expire(long now, String notJoined, List<Effect> out) {
         PendingCommand command = backlog.nextToExpire();
         while (command != null && Deadline.due(command.request.deadline(), now)) {
             remove(command);
             if (command.copies.mayTakeEffect()) {
-                unknown(command, now, "no outcome came by the deadline", out);
+                unknown(command, now, "no outcome arrived before the deadline", out);
             } else {
-                out.add(neverTook(command, notJoined, now));
+                out.add(notApplied(command, notJoined, now));
             }
             command = backlog.nextToExpire();
         }
     }
 
-    private Effect.Fail neverTook(PendingCommand command, String notJoined, long now) {
+    private Effect.Fail notApplied(PendingCommand command, String notJoined, long now) {
         Request request = command.request;
         String group = settings.group();
         if (!notJoined.isEmpty()) {
             return new Effect.Fail(
                     request.number(), Failure.NO_LEADER, ErrorMessages.notJoined(group, request, now, notJoined));
         }
-        if (command.refusal == ClientRpc.Refusal.OVERLOADED || calmUntil != Deadline.NEVER) {
-            Duration after = settings.retryAfter(calmings);
+        if (command.refusal == ClientRpc.Refusal.OVERLOADED || backoffUntil != Deadline.NEVER) {
+            Duration after = settings.retryAfter(overloads);
             String sentence = ErrorMessages.leaderOverloaded(group, request, search, now, after);
             return new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after);
         }
@@ -356,18 +360,18 @@ final class CommandTracker {
         return new Effect.Fail(request.number(), Failure.NO_LEADER, sentence);
     }
 
-    /** Takes back what was not answered in time, so that it is sent again with the same serials. */
+    /** Marks commands that were not answered in time for resending under the same sequence numbers. */
     void retry(long now) {
         follow();
         List<PendingCommand> overdue = inFlight.overdue(now);
         for (PendingCommand command : overdue) {
-            command.silences++;
+            command.timeouts++;
             backlog.sendAgain(command);
         }
         boolean silent = !overdue.isEmpty();
         if (opening != null && Deadline.due(opening.retryAt, now)) {
             opening = null;
-            openingSilences++;
+            openTimeouts++;
             silent = true;
         }
         if (silent) {
@@ -375,12 +379,12 @@ final class CommandTracker {
         }
     }
 
-    /** Nobody is answered any more: fails all that waits. */
+    /** Fails all pending commands. */
     void close(String why, long now, List<Effect> out) {
-        inFlight.landAll();
+        inFlight.releaseAll();
         for (PendingCommand command : backlog.removeAll()) {
             if (command.copies.mayTakeEffect()) {
-                unknown(command, now, "the group was closed here (" + why + ")", out);
+                unknown(command, now, "the group was closed on this node (" + why + ")", out);
             } else {
                 fail(command, Failure.CLOSED, ErrorMessages.closed(settings.group(), why), out);
             }
@@ -390,7 +394,7 @@ final class CommandTracker {
     // ---- bookkeeping
 
     private void remove(PendingCommand command) {
-        inFlight.land(command);
+        inFlight.release(command);
         backlog.remove(command);
     }
 

@@ -1,21 +1,21 @@
 package io.murmuration.core.client;
 
 /**
- * The groups of one node that have commands under way. Where they are many they keep processors and disks at work
- * between them, so a second message of one group fills no gap: it only costs another round on every member. Nothing but
- * the time at which a command leaves depends on it.
+ * Tracks the groups of one node that have commands in flight. When many are busy, they saturate the processors and
+ * disks together, so a second message of one group gains nothing and costs every member another round. It affects only
+ * when a command is sent.
  */
 @FunctionalInterface
 public interface Crowd {
-    /** For a group that is alone. */
+    /** Never asks a group to hold commands back. */
     Crowd NONE = () -> false;
 
-    /** {@return whether each group is to gather its commands while it has some under way} */
+    /** {@return whether a group with commands in flight should hold further ones back, to batch them} */
     boolean isDense();
 
-    /** A group has commands under way, and had none. */
+    /** Called when a group starts to have commands in flight. */
     default void join() {}
 
-    /** That group has none under way any more. */
+    /** Called when that group has no more commands in flight. */
     default void leave() {}
 }

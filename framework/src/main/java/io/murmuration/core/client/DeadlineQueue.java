@@ -6,23 +6,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done at a time, the earliest first, and of two at the same time the one with the lower number. Mutable.
- * Nearly all callers wait equally long, so nearly every alarm is later than the others: then it is the next link of a
- * chain. Any other one has a place in a tree.
+ * Orders items by deadline, and items with equal deadlines by number. Most callers use the same timeout, so most new
+ * deadlines are the latest and are appended to a linked list. The others go into a tree. Not thread-safe.
  *
- * @param <T> what it is that is to be done
+ * @param <T> the item type
  */
 final class DeadlineQueue<T> {
     /**
-     * One time at which something is to be done.
+     * An item with its deadline.
      *
-     * @param <T> what it is
+     * @param <T> the item type
      */
     static final class Alarm<T> {
         private final long at;
         private final long number;
         private final T what;
-        /** Its place in the chain, or null if it is in the tree. */
+        /** Its link in the list, or null if it is in the tree. */
         private @Nullable Link<Alarm<T>> link;
 
         private Alarm(long at, long number, T what) {
@@ -36,12 +35,11 @@ final class DeadlineQueue<T> {
         }
     }
 
-    /** Each later than the one before it. */
     private final IntrusiveList<Alarm<T>> ascending = new IntrusiveList<>();
 
     private final TreeSet<Alarm<T>> others = new TreeSet<>(Alarm::compare);
 
-    /** From now on this is to be done at this time. The number is its own. */
+    /** Adds an item with a deadline. The number must be unique. */
     Alarm<T> set(long at, long number, T what) {
         Alarm<T> alarm = new Alarm<>(at, number, what);
         Link<Alarm<T>> latest = ascending.last();
@@ -53,7 +51,7 @@ final class DeadlineQueue<T> {
         return alarm;
     }
 
-    /** It is not to be done any more. To be said once; of no alarm it says nothing. */
+    /** Removes an alarm. Call at most once per alarm; null is ignored. */
     void cancel(@Nullable Alarm<T> alarm) {
         if (alarm == null) {
             return;
@@ -74,14 +72,14 @@ final class DeadlineQueue<T> {
         return ascending.isEmpty() && others.isEmpty();
     }
 
-    /** What is to be done first, or null. */
+    /** The item with the earliest deadline, or null. */
     @Nullable
     T first() {
         Alarm<T> first = firstAlarm();
         return first == null ? null : first.what;
     }
 
-    /** When the first one is to be done, or never. */
+    /** The earliest deadline, or {@link Deadline#NEVER}. */
     long at() {
         Alarm<T> first = firstAlarm();
         return first == null ? Deadline.NEVER : first.at;

@@ -5,16 +5,16 @@ import io.murmuration.core.model.Members;
 import java.time.Duration;
 import java.util.List;
 
-/** What the shell must do, in the order in which it is said. */
+/** An action that a {@link Client} asks its actor to perform. Effects must be performed in order. */
 public sealed interface Effect {
     /**
-     * Hands this effect to the shell.
+     * Calls the port's method for this effect.
      *
-     * @param port the shell
+     * @param port performs the effect
      */
     void to(Port port);
 
-    /** What a shell can do: one method for each effect. */
+    /** Performs effects, with one method for each kind. */
     interface Port {
         /**
          * Sends a message to a node's Log.
@@ -24,21 +24,21 @@ public sealed interface Effect {
         void send(Send send);
 
         /**
-         * Completes a command with what the Machine answered.
+         * Completes a command with the Machine's reply.
          *
          * @param answer the effect
          */
         void answer(Answer answer);
 
         /**
-         * Completes an order.
+         * Completes an admin request.
          *
          * @param settled the effect
          */
         void settled(Settled settled);
 
         /**
-         * Fails a command, a read, an order or a query.
+         * Fails a command, a read, an admin request or a query.
          *
          * @param fail the effect
          */
@@ -59,21 +59,21 @@ public sealed interface Effect {
         void sendQuery(SendQuery send);
 
         /**
-         * Completes a typed query with what a node answered.
+         * Completes a typed query with a node's reply.
          *
          * @param answer the effect
          */
         void queryAnswer(QueryAnswer answer);
 
         /**
-         * Calls {@link Client#flush} once what is in the mailbox has been seen.
+         * Calls {@link Client#flush} after the messages that are now in the mailbox.
          *
          * @param flush the effect
          */
         void flushSoon(FlushSoon flush);
 
         /**
-         * Logs a fact.
+         * Logs an event.
          *
          * @param report the effect
          */
@@ -81,10 +81,10 @@ public sealed interface Effect {
     }
 
     /**
-     * To the Log of a node.
+     * Sends a message to a node's Log.
      *
      * @param node the node's name
-     * @param rpc the message; its life is the life to speak as
+     * @param rpc the message, which carries the instance id to send it under
      */
     record Send(String node, ClientRpc rpc) implements Effect {
         @Override
@@ -94,11 +94,11 @@ public sealed interface Effect {
     }
 
     /**
-     * A command has its outcome. {@code reply} is a {@code Replied}, a {@code Declined} or an {@code Unencodable}.
+     * Completes a command. {@code reply} is a {@code Replied}, a {@code Declined} or an {@code Unencodable}.
      *
      * @param number the request
-     * @param index where the command took effect
-     * @param reply what the fold said
+     * @param index the log index at which the command took effect
+     * @param reply the fold's result
      */
     record Answer(long number, long index, ClientRpc.Reply reply) implements Effect {
         @Override
@@ -108,10 +108,10 @@ public sealed interface Effect {
     }
 
     /**
-     * It is as was ordered.
+     * Completes an admin request successfully.
      *
      * @param number the request
-     * @param members the members in force
+     * @param members the current configuration
      */
     record Settled(long number, Members members) implements Effect {
         @Override
@@ -121,12 +121,12 @@ public sealed interface Effect {
     }
 
     /**
-     * A command, a read, an order or a query failed.
+     * Fails a command, a read, an admin request or a query.
      *
      * @param number the request
-     * @param failure in which way
+     * @param failure the kind of failure
      * @param sentence what happened and what to do
-     * @param retryAfter how long to wait before asking again; zero unless it is {@link Failure#OVERLOADED}
+     * @param retryAfter how long to wait before a retry; zero unless the failure is {@link Failure#OVERLOADED}
      */
     record Fail(long number, Failure failure, String sentence, Duration retryAfter) implements Effect {
         Fail(long number, Failure failure, String sentence) {
@@ -140,10 +140,10 @@ public sealed interface Effect {
     }
 
     /**
-     * These reads are to be carried out by this node's Machine as soon as it has applied an index.
+     * Has this node's Machine execute reads as soon as it has applied an index.
      *
-     * @param handedOver the number of this effect, by which {@link Client#readsDone} is told that it is done
-     * @param index the least index; 0 for local reads
+     * @param handedOver this effect's number, to be passed to {@link Client#readsDone}
+     * @param index the index to wait for; 0 for local reads
      * @param numbers the reads, ascending
      */
     record Query(long handedOver, long index, List<Long> numbers) implements Effect {
@@ -159,10 +159,10 @@ public sealed interface Effect {
     }
 
     /**
-     * To the Gateway of a node that has a replica.
+     * Sends a query to the Gateway of a node that has a replica.
      *
      * @param node the node's name
-     * @param rpc the query; its life is the life to speak as
+     * @param rpc the query, which carries the instance id to send it under
      */
     record SendQuery(String node, ClientRpc.Query rpc) implements Effect {
         @Override
@@ -172,12 +172,12 @@ public sealed interface Effect {
     }
 
     /**
-     * A typed query is answered. {@code reply} is a {@code Replied}, or a {@code Declined} or {@code Unencodable} if it
-     * cannot be.
+     * Completes a typed query. {@code reply} is a {@code Replied}, or a {@code Declined} or {@code Unencodable} if the
+     * query failed.
      *
      * @param number the request
-     * @param index what was read reflects the log up to here
-     * @param reply what the node said
+     * @param index the reply reflects the log up to this index
+     * @param reply the node's reply
      */
     record QueryAnswer(long number, long index, ClientRpc.Reply reply) implements Effect {
         @Override
@@ -186,7 +186,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Something waits to be sent: flush when the mailbox has been drained, so that it goes out together. */
+    /** Requests a flush once the mailbox has been drained, so that waiting requests are sent together. */
     record FlushSoon() implements Effect {
         @Override
         public void to(Port port) {
@@ -195,7 +195,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Worth a line in the log: a session was opened or lost.
+     * Logs that a session was opened or lost.
      *
      * @param sentence what happened
      */

@@ -5,16 +5,16 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What callers are told when something fails: what happened, with the values, and the way out. */
+/** Builds the messages of failed requests. Each states the problem, the values and the remedy. */
 final class ErrorMessages {
     private ErrorMessages() {}
 
     static String tooManyBytes(String group, long waiting, long max, Duration after) {
         return String.format(
                 Locale.ROOT,
-                "Commands of %,d bytes wait in this node's Gateway of group %s, and this one would exceed"
-                        + " murmuration.gateway-bytes-max (%,d); it was not sent."
-                        + " Ask again in %,d ms, or when some have been answered.",
+                "This node has %,d bytes of pending commands for group %s, and this one would exceed"
+                        + " murmuration.gateway-bytes-max (%,d). It was not sent. Retry in %,d ms or after some"
+                        + " complete.",
                 waiting,
                 group,
                 max,
@@ -24,9 +24,8 @@ final class ErrorMessages {
     static String tooManySerials(String group, long lowest, int max, Duration after) {
         return String.format(
                 Locale.ROOT,
-                "Serial %,d of this node's session with group %s is unanswered, and at most %,d commands may follow an"
-                        + " unanswered one; this one was not sent."
-                        + " Ask again in %,d ms, or when some have been answered.",
+                "Command %,d of this node's session with group %s is unanswered, and at most %,d commands may follow"
+                        + " an unanswered one. This command was not sent. Retry in %,d ms or after some complete.",
                 lowest,
                 group,
                 max,
@@ -36,8 +35,8 @@ final class ErrorMessages {
     static String tooManyReads(String group, int max, Duration after) {
         return String.format(
                 Locale.ROOT,
-                "%,d reads of group %s wait on this node, which is as many as may;"
-                        + " ask again in %,d ms, or when some have been answered.",
+                "This node reached its limit of %,d pending reads for group %s. Retry in %,d ms or after some"
+                        + " complete.",
                 max,
                 group,
                 after.toMillis());
@@ -46,9 +45,9 @@ final class ErrorMessages {
     static String tooManyQueries(String group, int count, int countMax, long bytes, long bytesMax, Duration after) {
         return String.format(
                 Locale.ROOT,
-                "%,d queries of %,d bytes wait in this node's client of group %s, and with this one they would exceed"
-                        + " %,d queries, or murmuration.gateway-bytes-max (%,d); it was not sent."
-                        + " Ask again in %,d ms, or when some have been answered.",
+                "This node has %,d pending queries (%,d bytes) for group %s, and this one would exceed the limit of"
+                        + " %,d queries or murmuration.gateway-bytes-max (%,d). It was not sent. Retry in %,d ms or"
+                        + " after some complete.",
                 count,
                 bytes,
                 group,
@@ -61,7 +60,7 @@ final class ErrorMessages {
         return String.format(
                 Locale.ROOT,
                 "No member of group %s answered the query within %,d ms (asked: %s; last refusal: %s); nothing took"
-                        + " effect. Ask again when a majority of the members can be reached.",
+                        + " effect. Retry when a majority of the members is reachable.",
                 group,
                 millis(now - request.askedAt()),
                 nodes(asked),
@@ -71,8 +70,8 @@ final class ErrorMessages {
     static String leaderOverloaded(String group, Request request, LeaderSearch search, long now, Duration after) {
         return String.format(
                 Locale.ROOT,
-                "The leader of group %s had no room for the command within %,d ms (last refusal: %s); no copy of it was"
-                        + " appended. Ask again in %,d ms or later, or ask less at a time.",
+                "The leader of group %s was overloaded and did not accept the command within %,d ms (last refusal:"
+                        + " %s). The command was not applied. Retry in %,d ms or later, or reduce the load.",
                 group,
                 millis(now - request.askedAt()),
                 refusal(search),
@@ -83,9 +82,8 @@ final class ErrorMessages {
         return String.format(
                 Locale.ROOT,
                 "No leader of group %s was found within %,d ms (asked: %s; last refusal: %s); nothing took effect."
-                        + " Ask again"
-                        + " when a majority of the members can be reached;"
-                        + " the status of a replica says what it waits for.",
+                        + " Retry when a majority of the members is reachable. A replica's status shows what it is"
+                        + " waiting for.",
                 group,
                 millis(now - request.askedAt()),
                 nodes(search.asked()),
@@ -95,9 +93,9 @@ final class ErrorMessages {
     static String behindOthers(String group, Request request, LeaderSearch search, long now) {
         return String.format(
                 Locale.ROOT,
-                "No leader of group %s took this command within %,d ms: %s did not answer earlier commands, behind"
-                        + " which it waited on this node; nothing took effect. Ask again, with more time or less at"
-                        + " once; the status of a replica says what it waits for.",
+                "No leader of group %s accepted this command within %,d ms: %s did not answer earlier commands, so it"
+                        + " stayed queued on this node and nothing took effect. Retry with a longer timeout or fewer"
+                        + " concurrent commands. A replica's status shows what it is waiting for.",
                 group,
                 millis(now - request.askedAt()),
                 search.node());
@@ -106,8 +104,8 @@ final class ErrorMessages {
     static String notJoined(String group, Request request, long now, String why) {
         return String.format(
                 Locale.ROOT,
-                "Within %,d ms this node did not learn the id of group %s, so nothing was sent: %s"
-                        + " Ask again when it has.",
+                "Timed out after %,d ms: this node did not learn the id of group %s, so nothing was sent. %s Retry"
+                        + " when the node has found the group.",
                 millis(now - request.askedAt()),
                 group,
                 why);
@@ -116,11 +114,10 @@ final class ErrorMessages {
     static String unknown(String group, PendingCommand command, long now, String what) {
         return String.format(
                 Locale.ROOT,
-                "Serial %,d of session %,d with group %s was first sent %,d ms ago, last to %s (%,d copies), and %s:"
-                        + " it may"
-                        + " have taken effect, or may still do so. Read the state to find out,"
-                        + " or ask again with an id of your"
-                        + " own in the command by which its fold knows it again.",
+                "Command %,d of session %,d with group %s was first sent %,d ms ago, last to %s (copies sent: %,d),"
+                        + " and %s. It may have taken effect, or may still do so. Read the state to find out, or"
+                        + " retry only if the command carries an id of your own that the fold uses to detect"
+                        + " duplicates.",
                 command.serial,
                 command.session,
                 group,
@@ -133,23 +130,23 @@ final class ErrorMessages {
     static String tooManyOrders(String group, int max, Duration after) {
         return String.format(
                 Locale.ROOT,
-                "%,d orders to group %s wait on this node, which is as many as may; this one was not sent."
-                        + " Order again in %,d ms, or when some are settled.",
+                "This node reached its limit of %,d pending admin requests for group %s. This one was not sent. Retry"
+                        + " in %,d ms or after some complete.",
                 max,
                 group,
                 after.toMillis());
     }
 
     static String orderOpen(String group, String how) {
-        return "The order to group " + group + " is not settled, and may still be carried out: " + how
-                + " Look at the status, or order it again: that does no harm.";
+        return "The admin request to group " + group + " has not completed and may still take effect: " + how
+                + " Check the status, or repeat the request, which is safe.";
     }
 
     static String orderUnanswered(String group, Request request, LeaderSearch search, long now) {
         return String.format(
                 Locale.ROOT,
-                "No leader of group %s has answered the order within %,d ms (asked: %s; last refusal: %s);"
-                        + " it may have been taken, or not. Look at the status, or order it again: that does no harm.",
+                "No leader of group %s answered the admin request within %,d ms (asked: %s; last refusal: %s). It may"
+                        + " or may not have been accepted. Check the status, or repeat the request, which is safe.",
                 group,
                 millis(now - request.askedAt()),
                 nodes(search.asked()),
@@ -157,23 +154,23 @@ final class ErrorMessages {
     }
 
     static String closed(String group, String why) {
-        return "Group " + group + " takes no more requests on this node, and this one was not carried out: " + why;
+        return "Group " + group + " no longer accepts requests on this node, and this one was not executed: " + why;
     }
 
     static String sessionEnded(String group, PendingCommand command) {
         return String.format(
                 Locale.ROOT,
-                "The deadline passed before the command could be retried in a new session. Session %,d of this node"
-                        + " with group %s had ended (idle for too long, or too many others were used since),"
-                        + " so serial %,d was refused and not applied, and no other copy of it can be."
-                        + " Ask again: a new session is being opened.",
+                "The deadline passed before the command could be retried in a new session. This node's session %,d"
+                        + " with group %s had ended (it was idle for too long, or was evicted by more recently used"
+                        + " sessions), so command %,d was refused and not applied, and no other copy of it can be"
+                        + " applied. Retry; a new session is being opened.",
                 command.session,
                 group,
                 command.serial);
     }
 
     static String unknownType(String group, String leader, PendingCommand command) {
-        return leader + ", which leads group " + group + ", or another member cannot decode this command of the type "
+        return leader + ", the leader of group " + group + ", or another member cannot decode this command of type "
                 + command.command.manifest()
                 + ", so it was not logged. If the type, one of its components or an enum constant is new, deploy it to"
                 + " all members first. Otherwise check the group's name and the leader's log.";
@@ -181,14 +178,14 @@ final class ErrorMessages {
 
     static String replicaDown(String group, String why) {
         return "The replica of group " + group + " does not run on this node, so there is nothing to read from: " + why
-                + " Ask another node, or ask again when it runs.";
+                + " Read on another node, or retry when the replica is running.";
     }
 
     static String notCarriedOut(String group, Request request, long now) {
         return String.format(
                 Locale.ROOT,
-                "This node's replica of group %s did not come to the read within %,d ms: it has no state yet, or a"
-                        + " command or another read takes long. Ask again, or ask another node.",
+                "This node's replica of group %s did not execute the read within %,d ms: it has no state yet, or a"
+                        + " command or another read is slow. Retry, or read on another node.",
                 group,
                 millis(now - request.askedAt()));
     }
@@ -196,15 +193,15 @@ final class ErrorMessages {
     static String notApplied(String group, Request request, long index, long now) {
         return String.format(
                 Locale.ROOT,
-                "This node had not applied index %,d of group %s when the read's deadline came,"
-                        + " %,d ms after it was asked; it lags behind the leader. Ask again, or ask another node.",
+                "This node had not applied index %,d of group %s when the read timed out after %,d ms; it lags behind"
+                        + " the leader. Retry, or read on another node.",
                 index,
                 group,
                 millis(now - request.askedAt()));
     }
 
     private static String nodes(Set<String> asked) {
-        return asked.isEmpty() ? "nobody" : String.join(", ", asked);
+        return asked.isEmpty() ? "none" : String.join(", ", asked);
     }
 
     private static String refusal(LeaderSearch search) {

@@ -1,19 +1,21 @@
 package io.murmuration.core.client;
 
-/** In which way a request fails. All but {@link #UNKNOWN} promise that it had no effect and never will have. */
+/**
+ * The kinds of request failure. All except {@link #UNKNOWN} guarantee that the request had no effect and never will.
+ */
 public enum Failure {
-    /** A bound was reached, here or on the leader. */
+    /** A limit was reached on this node or on the leader. */
     OVERLOADED,
-    /** No leader took it in time. */
+    /** No leader accepted the request before its deadline. */
     NO_LEADER,
     /** The leader does not know the type of the command. */
     UNSUPPORTED,
     /** The command was refused because its session had ended, and the deadline passed before a retry was applied. */
     SESSION_ENDED,
-    /** The group is being stopped on this node, or the replica that a read needs does not run. */
+    /** The group is stopping on this node, or the replica that a read needs is not running. */
     CLOSED,
-    /** The leader declined an order. */
+    /** The leader declined an admin request. */
     DECLINED,
-    /** A copy left and was not surely refused: the command may have taken effect, or may still do so. */
+    /** A copy was sent and not definitely refused. The request may have taken effect, or may still do so. */
     UNKNOWN
 }

@@ -5,16 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits in the order in which it came, and may leave from anywhere at the cost of a few references. Mutable. Its
- * owner bounds it.
+ * A doubly linked list in insertion order that exposes its links, so that any item can be removed in constant time. The
+ * owner bounds its size. Not thread-safe.
  *
- * @param <T> what it is that waits
+ * @param <T> the item type
  */
 final class IntrusiveList<T> {
     /**
-     * The place of one that waits.
+     * An item's position in the list.
      *
-     * @param <T> what it is
+     * @param <T> the item type
      */
     static final class Link<T> {
         final T what;
@@ -26,7 +26,7 @@ final class IntrusiveList<T> {
             this.former = former;
         }
 
-        /** The one that came before this one, or null. */
+        /** The previous link, or null. */
         @Nullable
         Link<T> former() {
             return former;
@@ -36,7 +36,7 @@ final class IntrusiveList<T> {
     private @Nullable Link<T> first;
     private @Nullable Link<T> last;
 
-    /** Adds one behind all others. */
+    /** Appends an item. */
     Link<T> add(T what) {
         Link<T> former = last;
         Link<T> link = new Link<>(what, former);
@@ -49,7 +49,7 @@ final class IntrusiveList<T> {
         return link;
     }
 
-    /** Takes one out. To be said once. */
+    /** Removes a link. Call at most once per link. */
     void remove(Link<T> link) {
         Link<T> former = link.former;
         Link<T> next = link.next;
@@ -63,7 +63,7 @@ final class IntrusiveList<T> {
         } else {
             next.former = former;
         }
-        // An old link that led to younger ones would have them outlive the collections of young objects.
+        // A dead link in the old generation would keep younger links alive through young garbage collections.
         link.former = null;
         link.next = null;
     }
@@ -73,7 +73,7 @@ final class IntrusiveList<T> {
         last = null;
     }
 
-    /** All of them as they are now, the first one first. */
+    /** A copy of all items, in order. */
     List<T> all() {
         List<T> all = new ArrayList<>();
         for (Link<T> link = first; link != null; link = link.next) {
@@ -86,13 +86,11 @@ final class IntrusiveList<T> {
         return first == null;
     }
 
-    /** The one that came first, or null. */
     @Nullable
     Link<T> first() {
         return first;
     }
 
-    /** The one that came last, or null. */
     @Nullable
     Link<T> last() {
         return last;

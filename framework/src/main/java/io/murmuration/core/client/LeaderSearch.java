@@ -9,16 +9,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom to ask: the leader as far as it is known, else one member after the other (§8: "If the client's first choice is
- * not the leader, that server will reject the client's request and supply information about the most recent leader it
- * has heard from"). Mutable. It never turns more than {@link #HOPS_MAX} times in a row without a pause of T / 10,
- * whatever it is told.
+ * Chooses the node that requests are sent to: the leader if it is known, and otherwise each member in turn (§8: "If the
+ * client's first choice is not the leader, that server will reject the client's request and supply information about
+ * the most recent leader it has heard from"). It follows at most {@link #HOPS_MAX} hints in a row before it pauses for
+ * T / 10. Not thread-safe.
  */
 final class LeaderSearch {
-    /** So many hints are followed at once; two nodes that each take the other for the leader must not make a storm. */
+    /** The maximum number of consecutive hints, so that two nodes that name each other cause no message storm. */
     static final int HOPS_MAX = 3;
 
-    /** So many nodes are asked at most; a list of members is never cut. */
+    /** Hints extend the list of nodes up to this size. A longer list of members is never truncated. */
     static final int NODES_MAX = 32;
 
     private List<String> members;
@@ -34,7 +34,7 @@ final class LeaderSearch {
     private @Nullable String elected;
     private long resumeAt = Deadline.NEVER;
     private @Nullable String lastRefusal;
-    /** The node that did not answer last, until the others have been asked or it answers. */
+    /** The latest node that did not answer. It is skipped until it answers or the others have been tried. */
     private @Nullable String silent;
 
     LeaderSearch(ClientSettings settings) {
@@ -44,22 +44,22 @@ final class LeaderSearch {
         node = members.get(position);
     }
 
-    /** The node to ask. */
+    /** The current target. */
     String node() {
         return node;
     }
 
-    /** Whether somebody said that this node leads. If not, it is a guess: it is asked, but given no command. */
+    /** Whether the target is reported to be the leader. If not, it is probed but is sent no commands. */
     boolean known() {
         return known;
     }
 
-    /** Changes whenever all that waits must be said anew. */
+    /** A counter that changes whenever all pending requests must be resent. */
     long turns() {
         return turns;
     }
 
-    /** Whether nothing is to be sent for the moment. */
+    /** Whether sending is paused. */
     boolean paused() {
         return resumeAt != Deadline.NEVER;
     }
@@ -68,7 +68,7 @@ final class LeaderSearch {
         return resumeAt;
     }
 
-    /** Whom was asked since a node last answered as a leader does. */
+    /** The nodes contacted since a leader last replied. */
     Set<String> asked() {
         return asked;
     }
@@ -78,7 +78,7 @@ final class LeaderSearch {
         return lastRefusal;
     }
 
-    /** Other nodes are members now. Who is known to lead is asked on; a guess that is no member any more is not. */
+    /** Updates the members. The target changes only if it is a guess and no longer a member. */
     void members(List<String> now) {
         if (now.isEmpty() || now.equals(members)) {
             return;
@@ -90,15 +90,15 @@ final class LeaderSearch {
         }
     }
 
-    /** Something is being sent to the node. */
+    /** Records that a request is being sent to the target. */
     void asking() {
-        // Hints may name nodes that are no members (yet); the set is for a sentence and need not hold them all.
+        // Hints may name non-members. The set only serves error messages, so it need not be complete.
         if (asked.size() < 2 * members.size()) {
             asked.add(node);
         }
     }
 
-    /** This node's own Election says who leads. */
+    /** Records the leader that this node's Election reports. */
     void heard(long itsTerm, @Nullable String leader) {
         if (itsTerm < term) {
             return;
@@ -116,22 +116,22 @@ final class LeaderSearch {
         }
     }
 
-    /** This node's own Election does not run (any more); when it does again, its term is taken as it comes. */
-    void deaf() {
+    /** Forgets what this node's Election reported. After its restart, any term is accepted. */
+    void forgetElection() {
         elected = null;
         term = 0;
     }
 
-    /** The node that is being asked does not lead, or does not take requests. */
+    /** Handles a refusal by the target, which is not the leader or does not accept requests. */
     void refused(Refusal refusal, @Nullable String hint, long now) {
         lastRefusal = refusal + " from " + node + (hint == null ? "" : " (hint: " + hint + ")");
         if (hint != null && !members.contains(hint) && members.size() < NODES_MAX) {
-            // The group has moved on since the list was made: the next turn begins where this one's hints have led.
+            // The membership has changed since the list was made, so include the hinted node in later rounds.
             List<String> more = new ArrayList<>(members);
             more.add(hint);
             members = List.copyOf(more);
         }
-        // A member that has not missed the leader yet names it still.
+        // Ignore a hint at a silent node: a member keeps naming a dead leader until it notices the failure.
         if (hint != null && !hint.equals(node) && !hint.equals(silent) && hops < HOPS_MAX) {
             hops++;
             turnTo(hint, true);
@@ -143,12 +143,12 @@ final class LeaderSearch {
         }
     }
 
-    /** The leader has no room: it goes on being the leader. */
+    /** Records that the leader is overloaded. It remains the target. */
     void overloaded(String from) {
         lastRefusal = Refusal.OVERLOADED + " from " + from;
     }
 
-    /** The node that is being asked does not answer in time. */
+    /** Handles a timeout of the target. */
     void silent() {
         if (!node.equals(elected)) {
             silent = node;
@@ -156,7 +156,7 @@ final class LeaderSearch {
         }
     }
 
-    /** A node answered as only a leader does. */
+    /** Records a reply that only a leader sends. */
     void answeredBy(String from) {
         if (from.equals(silent)) {
             silent = null;
@@ -169,7 +169,7 @@ final class LeaderSearch {
         }
     }
 
-    /** The pause is over: try whom the Election names, or the next member. */
+    /** Ends a pause that is due, and tries the leader that Election reports or else the next member. */
     void resume(long now) {
         if (!Deadline.due(resumeAt, now)) {
             return;
@@ -183,7 +183,7 @@ final class LeaderSearch {
     }
 
     private void rotate() {
-        // Its own count, so that all have their turn also if each one's hint leads to the same dead node.
+        // The position is independent of hints, so every member is tried even if all hints name the same dead node.
         position = (position + 1) % members.size();
         if (members.get(position).equals(node)) {
             position = (position + 1) % members.size();

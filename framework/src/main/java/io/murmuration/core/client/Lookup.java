@@ -15,17 +15,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node without a replica learns which group goes by a name, and who belongs to it: it asks other nodes whether
- * they have ever taken part, as founders do, and never says anything of itself that could found a group. Mutable. It
- * goes on asking now and then, so that members that moved on are followed; another group of the same name is only taken
- * when nobody has known the former one for {@link #FORGET} T.
+ * Finds a group's id and members for a node without a replica. It sends the bootstrap probe, but never a message that
+ * could create a group. It repeats the lookup periodically to follow membership changes, and accepts another group of
+ * the same name only when no node has confirmed the known one for {@link #FORGET} T. Not thread-safe.
  */
 public final class Lookup {
-    /** So many nodes are asked at once. */
+    /** The maximum number of nodes probed at a time. */
     static final int ASKED_MAX = 5;
-    /** What was heard is good for so many T; then one node after the other is asked until one answers. */
+    /** How long a result is valid, in T. After that, nodes are probed one at a time until one answers. */
     static final int REFRESH = 10;
-    /** A group that nobody has known for so many T makes room for another one of its name. */
+    /** How long a group must be unconfirmed before another of the same name can replace it, in T. */
     static final int FORGET = 40;
 
     private static final int NAMED_MAX = 10;
@@ -42,9 +41,9 @@ public final class Lookup {
     private final Set<String> empty = new TreeSet<>();
 
     /**
-     * A node that knows nothing of the group yet.
+     * Creates a lookup that does not know the group yet.
      *
-     * @param group the group's name, for sentences
+     * @param group the group's name, for messages
      * @param node this node's name
      * @param electionTimeout T
      */
@@ -55,11 +54,11 @@ public final class Lookup {
     }
 
     /**
-     * What was learnt.
+     * The result of a lookup.
      *
      * @param group the group's id
-     * @param another whether it is another one than was learnt before
-     * @param nodes who belongs to it, as one of them says
+     * @param another whether the id differs from the one found before
+     * @param nodes the members, according to one of them
      */
     public record Known(UUID group, boolean another, List<String> nodes) {
         /** Copies the list. */
@@ -69,11 +68,11 @@ public final class Lookup {
     }
 
     /**
-     * Time to ask: said by the shell each half election time-out.
+     * Chooses the nodes to probe. Called every T / 2.
      *
-     * @param contacts the nodes whose place is known, in the order in which they are to be asked
-     * @param now the time
-     * @return who is to be sent {@link FoundingRpc.AreYouEmpty}
+     * @param contacts the nodes whose address is known, in the order in which to probe them
+     * @param now the monotonic clock
+     * @return the nodes to send {@link FoundingRpc.AreYouEmpty} to
      */
     public List<String> tick(Collection<String> contacts, long now) {
         if (id != null && now - confirmedAt < REFRESH * tNanos) {
@@ -98,7 +97,7 @@ public final class Lookup {
     }
 
     /**
-     * The members as far as they are known.
+     * Returns the known members.
      *
      * @return their names; empty while the group is not known
      */
@@ -107,12 +106,12 @@ public final class Lookup {
     }
 
     /**
-     * A node answers.
+     * Handles a node's reply to a probe.
      *
-     * @param from the node
-     * @param rpc what it says
-     * @param now the time
-     * @return what is known by now, or null if it says nothing new
+     * @param from the sender
+     * @param rpc the reply
+     * @param now the monotonic clock
+     * @return the updated result, or null if nothing has changed
      */
     public @Nullable Known heard(String from, FoundingRpc rpc, long now) {
         silent.remove(from);
@@ -130,7 +129,7 @@ public final class Lookup {
         if (another && now - confirmedAt < FORGET * tNanos) {
             return null;
         }
-        // Who answers comes first: it runs, whatever has become of the others since it learnt of them.
+        // The sender comes first: it is running, whereas its list of the others may be stale.
         Set<String> nodes = new LinkedHashSet<>(List.of(from));
         itsMembers.everyone().map(Peer::node).forEach(nodes::add);
         List<String> heard = List.copyOf(nodes);
@@ -142,9 +141,9 @@ public final class Lookup {
     }
 
     /**
-     * Why the group is not known.
+     * Explains why the group is not known.
      *
-     * @return a sentence with the way out, or null if it is known
+     * @return the reason, or null if the group is known
      */
     public @Nullable String obstacle() {
         if (id != null) {
@@ -152,15 +151,15 @@ public final class Lookup {
         }
         if (silent.isEmpty() && empty.isEmpty()) {
             return "This node knows of no other node that it could ask for group " + group
-                    + "; name the members in murmuration.members, and say in murmuration.addresses where they are or"
-                    + " join their cluster.";
+                    + ". List the members in murmuration.members, and either set murmuration.addresses or join their"
+                    + " cluster.";
         }
-        return "No node that was asked knows group " + group + "."
-                + (empty.isEmpty() ? "" : " It is not founded yet as far as these know: " + names(empty) + ".")
+        return "None of the contacted nodes knows group " + group + "."
+                + (empty.isEmpty() ? "" : " It is not bootstrapped yet according to " + names(empty) + ".")
                 + (silent.isEmpty()
                         ? ""
                         : " No answer came from " + names(silent)
-                                + ": they do not run, or have no replica of the group, or cannot reach " + node + ".");
+                                + ": they are down, have no replica of the group, or cannot reach " + node + ".");
     }
 
     private static String names(Set<String> nodes) {

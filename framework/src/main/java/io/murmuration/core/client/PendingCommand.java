@@ -6,32 +6,30 @@ import io.murmuration.core.model.Encoded;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One command without an outcome. Mutable. */
+/** A command that has no outcome yet. Not thread-safe. */
 final class PendingCommand {
     final Request request;
     final Encoded command;
     final SentCopies copies = new SentCopies();
 
-    /** Its number in the session. */
+    /** Its sequence number in the session. */
     final long serial;
-    /** The session in which it left, or 0. */
+    /** The session in which it was sent, or 0 if it is unsent. */
     long session;
-    /** When the first copy left; meaningless before. */
+    /** When the first copy was sent; undefined before that. */
     long firstSentAt;
-    /** Where the last copy went, or null if none left. */
+    /** The node that the last copy was sent to, or null. */
     @Nullable
     String sentTo;
-    /**
-     * The message to the node that is being asked which holds a copy, or null if the command waits to be sent to it.
-     */
+    /** The in-flight message that contains it, or null if it is waiting to be sent to the current target. */
     @Nullable
     Batch batch;
-    /** When its caller stops waiting; null before it is in the {@link CommandBacklog}. */
+    /** Its deadline; null until it is added to the {@link CommandBacklog}. */
     @Nullable
     Alarm<PendingCommand> expiry;
-    /** How many of its messages were not answered in time. */
-    int silences;
-    /** Why it was refused last, or null. */
+    /** How many of its messages timed out. */
+    int timeouts;
+    /** Why it was last refused, or null. */
     @Nullable
     Refusal refusal;
     /** The error at its deadline if the group has refused it because its session had ended, or null. */
@@ -44,32 +42,32 @@ final class PendingCommand {
         this.serial = serial;
     }
 
-    /** The same request under a serial of the next session. Only for a command of which no copy may take effect. */
+    /** The same request with a sequence number of the next session. Only valid if no copy can take effect. */
     PendingCommand inNextSession(long nextSerial) {
         PendingCommand next = new PendingCommand(request, command, nextSerial);
         next.sessionEnded = sessionEnded;
         return next;
     }
 
-    /** One message on its way to the node that is being asked, with its commands. Mutable. */
+    /** An in-flight message to the current target, with its commands. */
     static final class Batch {
         final long number;
-        /** How long it is waited for. */
-        final long patience;
+        /** How long to wait for the reply. */
+        final long timeout;
 
         long retryAt;
-        /** All that it holds. Those that wait for an answer are the ones whose {@link PendingCommand#batch} this is. */
+        /** All its commands. Those whose {@link PendingCommand#batch} is this batch are still unanswered. */
         List<PendingCommand> commands = List.of();
 
         int unanswered;
-        /** Null before it has left. */
+        /** Null until it is sent. */
         @Nullable
         Alarm<Batch> retry;
 
-        Batch(long number, long now, long patience) {
+        Batch(long number, long now, long timeout) {
             this.number = number;
-            this.patience = patience;
-            this.retryAt = now + patience;
+            this.timeout = timeout;
+            this.retryAt = now + timeout;
         }
     }
 }

@@ -19,18 +19,18 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's side of typed queries that other nodes answer. Mutable. Members are asked in turn, and one that is
- * silent or refuses is passed over for a while. Since a query has no effect, it is asked again elsewhere until its
- * deadline, and the first answer counts, whoever gives it. Each node that is asked reads linearizably at a point after
- * it was asked, so any answer reflects what was acknowledged before the caller asked (thesis 6.4).
+ * Sends typed queries to other nodes. It tries the members in turn, and temporarily skips one that times out or
+ * refuses. A query has no effect, so it is retried elsewhere until its deadline, and the first reply wins. Each node
+ * reads linearizably after it has received the query, so any reply reflects all commands that were acknowledged before
+ * the query was submitted (thesis 6.4). Not thread-safe.
  */
 final class QueryTracker {
-    /** So many queries may wait. */
+    /** The maximum number of pending queries. */
     static final int QUERIES_MAX = 10_000;
 
-    /** An unanswered query is asked elsewhere after 2 T, then 4 T, then 8 T. */
+    /** An unanswered query is retried elsewhere after 2 T, then 4 T, then 8 T. */
     private static final int DOUBLINGS_MAX = 2;
-    /** Who is silent or refuses is passed over for so many T; then one query tries it, and the others wait for that. */
+    /** How long a node is skipped after a timeout or refusal, in T. After that, a single query probes it. */
     private static final int AVOIDED_FOR = 4;
 
     private final ClientSettings settings;
@@ -40,12 +40,12 @@ final class QueryTracker {
     private final TreeMap<Long, Asked> unsent = new TreeMap<>();
     private final TreeSet<Asked> deadlines =
             new TreeSet<>((one, other) -> Request.BY_DEADLINE.compare(one.request, other.request));
-    /** Those whose answer, or whose next try, is waited for. */
+    /** The queries that are waiting for a reply or for their next attempt. */
     private final TreeSet<Asked> timers = new TreeSet<>(Asked.BY_TIMER);
 
     private List<String> nodes;
     private int turn;
-    /** Until when a node is passed over. No larger than the list of nodes. */
+    /** Until when each node is skipped. Bounded by the list of nodes. */
     private final Map<String, Long> avoided = new HashMap<>();
 
     private long bytes;
@@ -56,7 +56,7 @@ final class QueryTracker {
         this.nodes = settings.members();
     }
 
-    /** One query without an answer. Mutable. */
+    /** A pending query. */
     private static final class Asked {
         static final Comparator<Asked> BY_TIMER = (one, other) -> one.timer == other.timer
                 ? Long.compare(one.request.number(), other.request.number())
@@ -64,20 +64,20 @@ final class QueryTracker {
 
         final Request request;
         final Encoded query;
-        /** Whom was asked; bounded by the list of nodes, as far as a sentence needs it. */
+        /** The nodes that it was sent to. */
         final Set<String> asked = new LinkedHashSet<>();
-        /** Who is being asked, or was last. */
+        /** The node that it was last sent to. */
         @Nullable
         String node;
-        /** Whether its answer is waited for. */
+        /** Whether that node's reply is still expected. */
         boolean waiting;
-        /** When to try elsewhere; meaningless while it is unsent. */
+        /** When to retry elsewhere; undefined while it is unsent. */
         long timer;
 
         int tries;
         /** The refusals since the last pause. */
         int refusals;
-        /** What was said last, or null. */
+        /** The latest refusal, or null. */
         ClientRpc.@Nullable QueryRefused refused;
 
         Asked(Request request, Encoded query) {
@@ -86,7 +86,7 @@ final class QueryTracker {
         }
     }
 
-    // ---- what callers ask
+    // ---- requests
 
     void ask(Request request, Encoded query, List<Effect> out) {
         if (open.size() >= QUERIES_MAX || bytes + query.size() > settings.bytesMax()) {
@@ -103,7 +103,7 @@ final class QueryTracker {
         bytes += query.size();
     }
 
-    /** Who is there to be asked. */
+    /** Updates the nodes that queries are sent to. */
     void nodes(List<String> now) {
         nodes = List.copyOf(now);
         avoided.keySet().retainAll(nodes);
@@ -121,15 +121,15 @@ final class QueryTracker {
             asked.asked.add(node);
             asked.waiting = true;
             unsent.remove(asked.request.number());
-            rings(asked, now + ((2 * settings.tNanos()) << Math.min(asked.tries, DOUBLINGS_MAX)));
+            schedule(asked, now + ((2 * settings.tNanos()) << Math.min(asked.tries, DOUBLINGS_MAX)));
             asked.tries++;
-            long patience = Math.max(1, (asked.request.deadline() - now) / 1_000_000);
+            long timeoutMillis = Math.max(1, (asked.request.deadline() - now) / 1_000_000);
             out.add(new Effect.SendQuery(
-                    node, new ClientRpc.Query(life, asked.request.number(), asked.query, patience)));
+                    node, new ClientRpc.Query(life, asked.request.number(), asked.query, timeoutMillis)));
         }
     }
 
-    /** The next node in turn that is not passed over, and rather not the one that was asked before. */
+    /** The next node that is not being skipped, preferably not the one that was tried last. */
     private String next(Asked asked, long now) {
         for (int i = 0; i < nodes.size(); i++) {
             String node = inTurn();
@@ -146,7 +146,7 @@ final class QueryTracker {
         return nodes.get(turn);
     }
 
-    /** Whoever was passed over long enough is tried by one query only, until it answers. */
+    /** A node whose skip period has ended gets only one query per period until it replies. */
     private boolean maySend(String node, long now) {
         Long until = avoided.get(node);
         if (until == null) {
@@ -165,9 +165,9 @@ final class QueryTracker {
         }
     }
 
-    // ---- answers
+    // ---- replies
 
-    /** Whichever node answers first; a later answer finds nobody who waits for it. */
+    /** Completes a query with the first reply from any node, and ignores later ones. */
     void answered(String from, ClientRpc.Answer answer, List<Effect> out) {
         if (!answer.life().equals(life)) {
             return;
@@ -180,7 +180,7 @@ final class QueryTracker {
         }
     }
 
-    /** Another node is asked at once, until as many have refused as there are; then after a pause of T / 5. */
+    /** Retries on another node immediately, but pauses for T / 5 after as many refusals as there are nodes. */
     void refused(String from, ClientRpc.QueryRefused refused, long now) {
         if (!refused.life().equals(life)) {
             return;
@@ -202,11 +202,11 @@ final class QueryTracker {
             unsent.put(asked.request.number(), asked);
         } else {
             asked.refusals = 0;
-            rings(asked, now + settings.tNanos() / 5);
+            schedule(asked, now + settings.tNanos() / 5);
         }
     }
 
-    // ---- time
+    // ---- timers
 
     long wakeAt() {
         long at =
@@ -214,7 +214,7 @@ final class QueryTracker {
         return timers.isEmpty() ? at : Deadline.earlier(at, timers.first().timer);
     }
 
-    /** Those whose caller no longer waits fail; nothing took effect, so that is all that there is to say. */
+    /** Fails the queries whose deadline has passed. A query has no effect, so its outcome is never unknown. */
     void expire(long now, String notJoined, List<Effect> out) {
         while (!deadlines.isEmpty() && Deadline.due(deadlines.first().request.deadline(), now)) {
             Asked asked = deadlines.first();
@@ -260,7 +260,7 @@ final class QueryTracker {
         }
     }
 
-    /** What this node was asked is asked elsewhere. */
+    /** Resends this node's unanswered queries to other nodes. */
     void gone(String node, long now) {
         avoid(node, now);
         for (Asked asked : List.copyOf(timers)) {
@@ -282,7 +282,7 @@ final class QueryTracker {
 
     // ---- bookkeeping
 
-    private void rings(Asked asked, long at) {
+    private void schedule(Asked asked, long at) {
         asked.timer = at;
         timers.add(asked);
     }

@@ -14,16 +14,16 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's side of linearizable reads (thesis 6.4). Mutable. A read is confirmed only by a {@code ReadIndex} that
- * was sent after the read came; reads that come together share one. Since a read has no effect, it is asked for again
- * until its deadline, and it is handed to each new Machine until one has carried it out.
+ * Tracks linearizable reads (thesis 6.4) and local reads. Only a {@code ReadIndex} that was sent after a read arrived
+ * can confirm it, and concurrent reads share one. A read has no effect, so it is retried until its deadline, and passed
+ * to each new Machine until one has executed it. Not thread-safe.
  */
 final class ReadTracker {
-    /** So many reads may wait. */
+    /** The maximum number of pending reads. */
     static final int READS_MAX = 10_000;
-    /** So many ReadIndex may be unanswered; what comes meanwhile shares the next one. */
+    /** The maximum number of ReadIndex messages in flight. Reads that arrive meanwhile share the next one. */
     static final int ROUNDS_MAX = 2;
-    /** In parts of T: one that is unanswered for so long may be lost, and holds up the next one no more. */
+    /** A ReadIndex that is unanswered for T divided by this may be lost, and no longer delays the next one. */
     static final int OVERDUE_PARTS = 20;
 
     private static final long NOT_ASKED = 0;
@@ -33,16 +33,13 @@ final class ReadTracker {
     private final LeaderSearch search;
     private final UUID life;
 
-    /** In the order of their numbers, since these ascend. */
+    /** The pending reads, in ascending order of their numbers. */
     private final IntrusiveList<Read> open = new IntrusiveList<>();
 
     private int openReads;
     private final IntrusiveList<Read> unconfirmed = new IntrusiveList<>();
     private final DeadlineQueue<Read> deadlines = new DeadlineQueue<>();
-    /**
-     * What the Machine holds, as it was handed over; also what has expired here meanwhile, so that it is bounded there
-     * too.
-     */
+    /** The batches of reads passed to the Machine. Includes expired reads, so that the limit bounds the Machine too. */
     private final Map<Long, List<Read>> withMachine = new HashMap<>();
 
     private int readsWithMachine;
@@ -62,21 +59,21 @@ final class ReadTracker {
         this.whyDown = whyDown;
     }
 
-    /** One read without an answer. Mutable. */
+    /** A pending read. */
     private static final class Read {
         final Request request;
         final boolean local;
-        /** The first ReadIndex that was sent after this read came: that one or any later one confirms it. */
+        /** The first ReadIndex sent after this read arrived. That one or any later one confirms it. */
         long firstRound = NOT_ASKED;
-        /** What must be applied before it is carried out. */
+        /** The index that must be applied before the read is executed. */
         long index = NOT_CONFIRMED;
-        /** Its place among the open ones, or null once it is none. */
+        /** Its link among the pending reads, or null once it has completed. */
         @Nullable
         Link<Read> open;
-        /** Its place among the unconfirmed ones, or null. */
+        /** Its link among the unconfirmed reads, or null. */
         @Nullable
         Link<Read> unconfirmed;
-        /** When its caller stops waiting. */
+
         @Nullable
         Alarm<Read> expiry;
 
@@ -86,7 +83,7 @@ final class ReadTracker {
         }
     }
 
-    // ---- what callers ask
+    // ---- requests
 
     void read(Request request, List<Effect> out) {
         if (admit(request, out)) {
@@ -96,7 +93,7 @@ final class ReadTracker {
         }
     }
 
-    /** A read of whatever this node has applied. It waits for a replica that is recovering, and for no other. */
+    /** Reads whatever this node has applied. Waits for a recovering replica, but fails if it is otherwise down. */
     void local(Request request, List<Effect> out) {
         if (!running && !recovering) {
             out.add(down(request));
@@ -127,10 +124,10 @@ final class ReadTracker {
     // ---- sending
 
     /**
-     * Asks for an index if a read waits for one and no message on its way covers it.
+     * Sends a ReadIndex if a read needs one and no in-flight message covers it.
      *
-     * @param probing whether to ask also without a read: commands wait, and nobody has said who leads. A ReadIndex has
-     *     no effect, so it may go to a node that only might lead, which a command may not
+     * @param probing whether commands are pending, so that one is also sent to find an unknown leader. Unlike a
+     *     command, a ReadIndex has no effect and may go to a node that is only a guess
      */
     void send(boolean probing, long now, List<Effect> out) {
         follow();
@@ -150,28 +147,25 @@ final class ReadTracker {
                 latest.what.firstRound = round;
             }
         }
-        retryAtOfRound.put(round, now + patience());
+        retryAtOfRound.put(round, now + replyTimeout());
         search.asking();
         out.add(new Effect.Send(search.node(), new ClientRpc.ReadIndex(life, round)));
     }
 
-    /**
-     * When another ReadIndex may be sent although one is on its way. Not at once: the more reads come together
-     * meanwhile and share the next one, the less each of them costs.
-     */
+    /** When another ReadIndex may be sent while one is in flight. The delay lets more reads share the next one. */
     private long overdueAt() {
         if (!search.known() || retryAtOfRound.size() >= ROUNDS_MAX) {
             return Deadline.NEVER;
         }
-        return retryAtOfRound.lastEntry().getValue() - patience() + settings.tNanos() / OVERDUE_PARTS;
+        return retryAtOfRound.lastEntry().getValue() - replyTimeout() + settings.tNanos() / OVERDUE_PARTS;
     }
 
-    /** How long an answer is waited for. */
-    private long patience() {
+    /** How long to wait for a reply. */
+    private long replyTimeout() {
         return settings.tNanos() / 2;
     }
 
-    /** Whether the latest read is confirmed by none of the messages on their way (it was first asked for last). */
+    /** Whether no in-flight message can confirm the latest read. If one can, it also confirms all earlier reads. */
     private boolean uncovered() {
         Link<Read> latest = unconfirmed.last();
         if (!running || latest == null) {
@@ -188,9 +182,9 @@ final class ReadTracker {
         }
     }
 
-    // ---- answers
+    // ---- replies
 
-    /** A leader's confirmation, however late: it led after all those reads had come whose message it answers. */
+    /** Handles a confirmation. Even a late one is valid: its sender was the leader after those reads had arrived. */
     void ready(String from, ClientRpc.ReadReady ready, List<Effect> out) {
         if (!ready.life().equals(life) || ready.id() >= nextRound) {
             return;
@@ -220,7 +214,7 @@ final class ReadTracker {
         }
     }
 
-    /** The Machine has carried out what was handed over to it by this number. One that has gone since says nothing. */
+    /** Releases a batch that the Machine has executed. Ignores batches of an earlier Machine. */
     void done(long handedOver) {
         List<Read> reads = withMachine.remove(handedOver);
         if (reads != null) {
@@ -231,7 +225,7 @@ final class ReadTracker {
 
     // ---- the replica on this node
 
-    /** There is a new Machine: what its predecessor may not have carried out is handed to it. */
+    /** Passes a new Machine the confirmed reads that its predecessor may not have executed. */
     void up(List<Effect> out) {
         running = true;
         forgetMachine();
@@ -244,7 +238,7 @@ final class ReadTracker {
         byIndex.forEach((index, reads) -> query(index, reads, out));
     }
 
-    /** There is no Machine: local reads fail, the others wait for the next one. */
+    /** Handles the loss of the Machine. Local reads fail unless it is recovering; the others wait for the next one. */
     void down(String why, List<Effect> out) {
         running = false;
         forgetMachine();
@@ -262,7 +256,7 @@ final class ReadTracker {
         readsWithMachine = 0;
     }
 
-    /** Another group goes by this name now: an index of the former one says nothing. */
+    /** Discards all read indexes, because a different group now has this name. */
     void forget() {
         retryAtOfRound.clear();
         unconfirmed.clear();
@@ -275,7 +269,7 @@ final class ReadTracker {
         }
     }
 
-    // ---- time
+    // ---- timers
 
     long wakeAt() {
         long at = deadlines.at();
@@ -310,7 +304,7 @@ final class ReadTracker {
         return new Effect.Fail(read.request.number(), Failure.NO_LEADER, sentence);
     }
 
-    /** Gives up on what was not answered in time; what was waiting for it is asked for again. */
+    /** Abandons ReadIndex messages that timed out, so that their reads get a new one. */
     void retry(long now) {
         follow();
         boolean silent = false;

@@ -6,45 +6,43 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The messages on their way to the node that is being asked, and how much they hold. Mutable. Bounded by
- * {@link #BYTES_MAX}.
+ * Tracks the command messages in flight to the current target, and their timeouts. Bounded by {@link #BYTES_MAX}. Not
+ * thread-safe.
  */
 final class SendWindow {
-    /** The commands that are on their way to the leader. One command always fits. */
+    /** The maximum size of the commands in flight. A single command always fits. */
     static final int BYTES_MAX = 1 << 20;
 
-    /** Beside so many commands the cost of their round hardly counts: they leave also in a {@link Crowd}. */
+    /** This many waiting commands amortize the cost of a round, so they are sent even in a {@link Crowd}. */
     static final int GATHERED_MAX = CommandTracker.WINDOW / 2;
 
-    /**
-     * An unanswered message is retried after 1.5 T, or twice the time that answers take, then twice that, up to 6 T.
-     */
+    /** A message times out after 1.5 T or twice the recent latency. Each retry doubles that, up to 6 T. */
     private static final int DOUBLINGS_MAX = 2;
 
     /** 1.5 T. */
-    private final long patienceMin;
-    /** When each message is no longer waited for. */
+    private final long timeoutMin;
+    /** The in-flight messages by timeout. */
     private final DeadlineQueue<Batch> retries = new DeadlineQueue<>();
 
     private final Crowd crowd;
     private int count;
     private long bytes;
-    /** The latest message of which something was answered, or 0, and when. */
+    /** The latest message that got a reply, or 0, and the time of that reply. */
     private long answered;
 
     private long answeredAt;
-    /** When the first one left to the node that is being asked; meaningless while {@link #asked} is false. */
+    /** When the first message was sent to the current target; undefined while {@link #asked} is false. */
     private long askedSince;
 
     private boolean asked;
-    /** How long the last two answers took, from the first copy on. */
+    /** The latencies of the last two replies, measured from the first copy. */
     private long took;
 
     private long tookBefore;
 
     SendWindow(long tNanos, Crowd crowd) {
         this.crowd = crowd;
-        this.patienceMin = 3 * tNanos / 2;
+        this.timeoutMin = 3 * tNanos / 2;
     }
 
     boolean isEmpty() {
@@ -52,8 +50,8 @@ final class SendWindow {
     }
 
     /**
-     * Whether the rest of these commands waits for what is on its way, to leave together (as in Nagle's algorithm, RFC
-     * 896). That is answered or overdue at some time, so no timer is needed.
+     * Whether unsent commands wait for those in flight, to be sent together (as in Nagle's algorithm, RFC 896). Those
+     * are eventually answered or time out, so this needs no timer.
      */
     boolean holdsBack(CommandBacklog open) {
         return !isEmpty()
@@ -62,24 +60,24 @@ final class SendWindow {
                 && crowd.isDense();
     }
 
-    /** Whether commands of this size may leave. */
+    /** Whether commands of this size fit into the window. */
     boolean hasRoomFor(long size) {
         return isEmpty() || bytes + size <= BYTES_MAX;
     }
 
     /**
-     * How long an answer is waited for after so many silences. A leader that is slow for all gets slower by each copy
-     * that it has to write. Of two answers the one that took less counts: the other may have been lost on its way.
+     * The reply timeout after the given number of timeouts. It backs off because each duplicate slows down a slow
+     * leader further. It uses the lower of the last two latencies, because the higher may include a lost message.
      */
-    long patience(int silences) {
-        long first = Math.max(patienceMin, 2 * Math.min(took, tookBefore));
-        return Math.min(first << Math.min(silences, DOUBLINGS_MAX), patienceMin << DOUBLINGS_MAX);
+    long timeout(int timeouts) {
+        long first = Math.max(timeoutMin, 2 * Math.min(took, tookBefore));
+        return Math.min(first << Math.min(timeouts, DOUBLINGS_MAX), timeoutMin << DOUBLINGS_MAX);
     }
 
-    void depart(Batch batch, List<PendingCommand> commands) {
+    void sent(Batch batch, List<PendingCommand> commands) {
         if (!asked) {
             asked = true;
-            askedSince = batch.retryAt - batch.patience;
+            askedSince = batch.retryAt - batch.timeout;
         }
         for (PendingCommand command : commands) {
             command.batch = batch;
@@ -94,9 +92,9 @@ final class SendWindow {
         batch.retry = retries.set(batch.retryAt, batch.number, batch);
     }
 
-    /** The command has its outcome; to be said before it lands. */
+    /** Records the latency of a command's outcome. Call before {@link #release(PendingCommand)}. */
     void answered(PendingCommand command, long now) {
-        // What came in one message is one answer.
+        // Outcomes that arrive in one message count as one sample.
         if (asked && now != answeredAt && command.firstSentAt - askedSince >= 0) {
             tookBefore = took;
             took = now - command.firstSentAt;
@@ -107,8 +105,8 @@ final class SendWindow {
         }
     }
 
-    /** The copy of this command, if one is on its way, is no longer waited for. */
-    void land(PendingCommand command) {
+    /** Removes the command from the window, if it is in flight. */
+    void release(PendingCommand command) {
         Batch batch = command.batch;
         if (batch == null) {
             return;
@@ -124,41 +122,42 @@ final class SendWindow {
         }
     }
 
-    /** Another node is asked from now on, or nobody. */
-    void landAll() {
+    /** Empties the window when the target or the session changes, or the client closes. */
+    void releaseAll() {
         asked = false;
         took = 0;
         for (Batch first = retries.first(); first != null; first = retries.first()) {
-            land(first);
+            release(first);
         }
     }
 
     /**
-     * The commands of all messages that were not answered in time; they land. What is behind the one that was answered
-     * last is in its turn: sent again, it would be in the log twice, and all the later.
+     * Releases and returns the commands of all messages that timed out. Messages from the last answered one on get a
+     * full timeout from that reply: they are probably still queued, and resending them would only add duplicates and
+     * delay.
      */
     List<PendingCommand> overdue(long now) {
         List<PendingCommand> overdue = new ArrayList<>();
         for (Batch first = retries.first();
                 first != null && Deadline.due(first.retryAt, now);
                 first = retries.first()) {
-            long turn = answeredAt + first.patience;
+            long turn = answeredAt + first.timeout;
             if (answered > 0 && first.number >= answered && !Deadline.due(turn, now)) {
                 retries.cancel(first.retry);
                 first.retryAt = turn;
                 first.retry = retries.set(turn, first.number, first);
             } else {
-                overdue.addAll(land(first));
+                overdue.addAll(release(first));
             }
         }
         return overdue;
     }
 
-    private List<PendingCommand> land(Batch batch) {
+    private List<PendingCommand> release(Batch batch) {
         List<PendingCommand> unanswered = batch.commands.stream()
                 .filter(command -> command.batch == batch)
                 .toList();
-        unanswered.forEach(this::land);
+        unanswered.forEach(this::release);
         return unanswered;
     }
 

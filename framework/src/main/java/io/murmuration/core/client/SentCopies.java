@@ -4,22 +4,22 @@ import java.util.Arrays;
 import java.util.stream.LongStream;
 
 /**
- * The copies of one command that left this node and were not surely refused. Mutable. While there is one, nobody can
- * say that the command is without effect (thesis 6.3).
+ * Tracks the sent copies of one command that were not definitely refused. While one remains, the command may take
+ * effect (thesis 6.3). Not thread-safe.
  */
 final class SentCopies {
-    /** So many are kept by name. Who sent more has lost count, and says <em>unknown</em> whatever is refused later. */
+    /** The maximum number of tracked copies. Beyond it, no refusal can prove that the command was not applied. */
     private static final int NAMED_MAX = 32;
 
     private static final long[] NONE = {};
 
-    /** The messages that hold them. Nearly every command leaves once, so there is no room for more. */
+    /** The numbers of the messages with those copies. Sized exactly, because most commands are sent once. */
     private long[] open = NONE;
 
     private boolean countLost;
     private int sent;
 
-    /** A copy leaves, in the message of this number. */
+    /** Records that a copy is sent in the given message. */
     void leaves(long batch) {
         sent++;
         int others = open.length;
@@ -31,7 +31,7 @@ final class SentCopies {
         }
     }
 
-    /** The copy in that message was never appended, or can never commit any more. */
+    /** Records that the copy in that message was never appended, or can no longer commit. */
     void surelyRefused(long batch) {
         open = LongStream.of(open).filter(other -> other != batch).toArray();
     }
@@ -46,7 +46,7 @@ final class SentCopies {
         return countLost || open.length > 0;
     }
 
-    /** Whether one copy at most may have been appended: then a refusal that was committed speaks of that one. */
+    /** Whether at most one copy may have been appended, so that a committed refusal refers to that copy. */
     boolean oneAtMost() {
         return !countLost && open.length <= 1;
     }

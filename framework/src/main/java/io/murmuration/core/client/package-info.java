@@ -1,5 +1,5 @@
 /**
- * The other side of sessions (thesis 6.3): serials, retries, honest outcomes. Pure rules.
+ * The client side of sessions (thesis 6.3): sequence numbers, retries and outcomes. Pure logic, without I/O.
  *
  * <p>Internal. A type of this package may change in any build unless an API signature, the docs or a
  * {@code reference.conf} names it.

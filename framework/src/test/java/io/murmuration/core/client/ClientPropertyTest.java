@@ -153,8 +153,8 @@ class ClientPropertyTest {
             group.after(group.millis(150), this::askNow);
         }
 
-        private void ask(boolean read, long patience, boolean mustSucceed) {
-            Request request = new Request(++lastNumber, group.now, group.now + patience);
+        private void ask(boolean read, long timeout, boolean mustSucceed) {
+            Request request = new Request(++lastNumber, group.now, group.now + timeout);
             open.put(request.number(), new Asked(request.deadline(), acknowledged, read, mustSucceed));
             if (read) {
                 did(client.read(request, group.now));

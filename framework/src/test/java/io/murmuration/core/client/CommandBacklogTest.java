@@ -45,7 +45,7 @@ class CommandBacklogTest {
             assertThat(backlog.nextToExpire())
                     .isSameAs(
                             deadlines.isEmpty() ? null : deadlines.firstEntry().getValue());
-            assertThat(backlog.someLeft()).isEqualTo(all.values().stream().anyMatch(command -> command.session != 0));
+            assertThat(backlog.anySent()).isEqualTo(all.values().stream().anyMatch(command -> command.session != 0));
             assertThat(unsent()).as("seed %d, step %d", seed, now).isEqualTo(List.copyOf(unsent.values()));
             long serial = Math.max(0, nextSerial - random.nextInt(3_300));
             assertThat(backlog.bySerial(serial)).isSameAs(all.get(serial));
@@ -59,9 +59,9 @@ class CommandBacklogTest {
             for (int i = random.nextInt(8);
                     i > 0 && nextSerial - backlog.lowestOr(nextSerial) <= 3 * CommandTracker.WINDOW;
                     i--) {
-                long patience = random.nextInt(10) == 0 ? random.nextInt(2_000) : 1_000;
+                long timeout = random.nextInt(10) == 0 ? random.nextInt(2_000) : 1_000;
                 add(new PendingCommand(
-                        new Request(++lastNumber, now, now + patience),
+                        new Request(++lastNumber, now, now + timeout),
                         Driver.commandOf(random.nextInt(100)),
                         nextSerial++));
             }
@@ -69,7 +69,7 @@ class CommandBacklogTest {
             List<PendingCommand> some =
                     unsent().stream().limit(1 + random.nextInt(64)).toList();
             if (!some.isEmpty()) {
-                inFlight.depart(new Batch(nextBatch++, now, RETRY_AFTER), some);
+                inFlight.sent(new Batch(nextBatch++, now, RETRY_AFTER), some);
                 for (PendingCommand command : some) {
                     command.session = 1;
                     unsent.remove(command.serial);
@@ -81,7 +81,7 @@ class CommandBacklogTest {
                     .filter(command -> command.batch != null && random.nextInt(8) == 0)
                     .toList();
             for (PendingCommand command : refused) {
-                inFlight.land(command);
+                inFlight.release(command);
                 sendAgain(command);
             }
         } else if (dice < 98) {
@@ -90,12 +90,12 @@ class CommandBacklogTest {
             int from = random.nextInt(20) == 0 && !open.isEmpty() ? random.nextInt(open.size()) : 0;
             open.stream().skip(from).limit(random.nextInt(32)).forEach(this::remove);
         } else if (random.nextInt(4) == 0) {
-            inFlight.landAll();
+            inFlight.releaseAll();
             backlog.sendAllAgain();
             unsent.putAll(all);
         } else if (random.nextInt(10) == 0) {
             assertThat(backlog.removeAll()).isEqualTo(List.copyOf(all.values()));
-            inFlight.landAll();
+            inFlight.releaseAll();
             all.clear();
             unsent.clear();
             deadlines.clear();
@@ -117,7 +117,7 @@ class CommandBacklogTest {
     }
 
     private void remove(PendingCommand command) {
-        inFlight.land(command);
+        inFlight.release(command);
         backlog.remove(command);
         all.remove(command.serial);
         unsent.remove(command.serial);

@@ -138,7 +138,7 @@ class CommandTrackerTest {
 
         Effect.Fail fail = driver.failed();
         assertThat(fail.failure()).isEqualTo(Failure.OVERLOADED);
-        assertThat(fail.sentence()).contains("Serial 2 ").contains("65,536");
+        assertThat(fail.sentence()).contains("Command 2 ").contains("65,536");
         driver.outcome("n2", sent.get(0), 2);
         driver.take();
         driver.ask(LONG);
@@ -158,7 +158,7 @@ class CommandTrackerTest {
         assertThat(fail.failure()).isEqualTo(Failure.OVERLOADED);
         assertThat(fail.sentence())
                 .contains("murmuration.gateway-bytes-max (1,000)")
-                .contains("again in 50 ms");
+                .contains("Retry in 50 ms");
         assertThat(fail.retryAfter()).isEqualTo(millis(50));
     }
 
@@ -395,7 +395,7 @@ class CommandTrackerTest {
 
         Effect.Fail fail = driver.failed();
         assertThat(fail.failure()).isEqualTo(Failure.OVERLOADED);
-        assertThat(fail.sentence()).contains("OVERLOADED from n2").contains("again in 500 ms");
+        assertThat(fail.sentence()).contains("OVERLOADED from n2").contains("Retry in 500 ms");
         assertThat(fail.retryAfter()).isEqualTo(Driver.T);
         assertThat(copies).isBetween(4, 8);
     }

@@ -31,8 +31,8 @@ class DeadlineQueueTest {
         for (int step = 0; step < 20_000; step++) {
             int dice = random.nextInt(100);
             if (dice < 50) {
-                int patience = random.nextInt(100) < strange ? random.nextInt(2_000) : 1_000;
-                Time time = new Time(BEGIN + step / 4 + patience, step);
+                int timeout = random.nextInt(100) < strange ? random.nextInt(2_000) : 1_000;
+                Time time = new Time(BEGIN + step / 4 + timeout, step);
                 expected.put(time, deadlines.set(time.at(), time.number(), time));
             } else if (dice < 75 && !expected.isEmpty()) {
                 deadlines.cancel(expected.pollFirstEntry().getValue());

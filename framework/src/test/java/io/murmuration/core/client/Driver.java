@@ -60,24 +60,24 @@ final class Driver {
     }
 
     /** Asks and flushes; the request's number. */
-    long ask(Duration patience) {
-        return ask(COMMAND, patience);
+    long ask(Duration timeout) {
+        return ask(COMMAND, timeout);
     }
 
-    long ask(Encoded command, Duration patience) {
-        long number = askWithoutFlush(command, patience);
+    long ask(Encoded command, Duration timeout) {
+        long number = askWithoutFlush(command, timeout);
         did(client.flush(now));
         return number;
     }
 
-    long askWithoutFlush(Encoded command, Duration patience) {
-        Request request = request(patience);
+    long askWithoutFlush(Encoded command, Duration timeout) {
+        Request request = request(timeout);
         did(client.ask(request, command, now));
         return request.number();
     }
 
-    long read(Duration patience) {
-        Request request = request(patience);
+    long read(Duration timeout) {
+        Request request = request(timeout);
         did(client.read(request, now));
         did(client.flush(now));
         return request.number();
@@ -89,8 +89,8 @@ final class Driver {
         return request.number();
     }
 
-    private Request request(Duration patience) {
-        return new Request(++lastNumber, now, now + patience.toNanos());
+    private Request request(Duration timeout) {
+        return new Request(++lastNumber, now, now + timeout.toNanos());
     }
 
     /** Lets time pass, waking the client when it wants to be woken. */

@@ -41,7 +41,7 @@ class HonestOutcomesTest {
         Effect.Fail fail = driver.failed();
         assertThat(fail.failure()).isEqualTo(Failure.UNKNOWN);
         assertThat(fail.sentence())
-                .contains("Serial 2 of session 40")
+                .contains("Command 2 of session 40")
                 .contains("3,000 ms ago")
                 .contains("id of your own");
     }

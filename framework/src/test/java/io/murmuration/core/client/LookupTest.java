@@ -128,7 +128,7 @@ class LookupTest {
         lookup.heard("n1", new Empty(new UUID(5, 6)), now);
 
         assertThat(lookup.obstacle())
-                .contains("not founded yet as far as these know: n1.")
+                .contains("not bootstrapped yet according to n1.")
                 .contains("No answer came from n2, n3:")
                 .contains("cannot reach web");
     }

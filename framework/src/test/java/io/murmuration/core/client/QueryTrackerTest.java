@@ -42,8 +42,8 @@ class QueryTrackerTest {
         return this;
     }
 
-    private long ask(Duration patience) {
-        Request request = new Request(++lastNumber, now, now + patience.toNanos());
+    private long ask(Duration timeout) {
+        Request request = new Request(++lastNumber, now, now + timeout.toNanos());
         effects.addAll(client.query(request, QUERY, now));
         return request.number();
     }

@@ -220,7 +220,7 @@ class ReadTrackerTest {
         Effect.Fail fail = driver.failed();
         assertThat(fail.number()).isEqualTo(local);
         assertThat(fail.failure()).isEqualTo(Failure.CLOSED);
-        assertThat(fail.sentence()).contains("did not come to the read within 10,000 ms");
+        assertThat(fail.sentence()).contains("did not execute the read within 10,000 ms");
     }
 
     @Test

@@ -187,7 +187,7 @@ class RenewalTest {
                 .contains("The deadline passed before")
                 .contains("Session 40")
                 .contains("serial 2 was refused and not applied")
-                .contains("Ask again");
+                .contains("Retry; a new session");
     }
 
     @Test
