@@ -10,13 +10,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable, bounded. Which orders one leadership has seen, and what it ruled. Nothing is begun for a copy that may have
- * come late: its asker has to say it again, with the ticket that it is given here, and does so only while it waits.
- * What was ruled in this leadership is ruled the same again. To forget an order is harmless: it needs a new ticket
- * then.
+ * Remembers the admin requests of one leadership and their results, so that a repeated request gets the same result. A
+ * delayed copy starts nothing: the client must repeat the request with the ticket issued here, which it does only while
+ * it is still waiting. Forgetting a request is harmless, because it then needs a new ticket. Not thread-safe.
  */
 final class AdminRequestDeduplicator {
-    /** Beyond it the oldest is forgotten. */
+    /** The maximum number of remembered requests. The oldest is evicted first. */
     static final int ORDERS_MAX = 128;
 
     private final LogState state;
@@ -31,33 +30,33 @@ final class AdminRequestDeduplicator {
         this.term = term;
     }
 
-    /** Whether something is to be done about this copy; else it has been answered. */
+    /** Whether to act on this copy. If not, it has already been answered. */
     boolean admits(String node, Control message) {
         OrderId order = message.which();
         Known seen = known.get(order);
         if (seen == null || !seen.ticket().equals(message.ticket())) {
             Ticket ticket = seen == null ? new Ticket(term, ++tickets) : seen.ticket();
             remember(order, new Known(ticket, seen == null ? null : seen.ruling()));
-            say(node, order, new Ruling.StillWanted(ticket));
+            send(node, order, new Ruling.StillWanted(ticket));
             return false;
         }
         if (seen.ruling() != null) {
-            say(node, order, seen.ruling());
+            send(node, order, seen.ruling());
             return false;
         }
         return true;
     }
 
-    /** Says what becomes of an order that was admitted, and remembers it if that is the end of it. */
+    /** Sends the result of an admitted request, and remembers it if it is final. */
     void rule(String node, OrderId order, Ruling ruling) {
         Known seen = known.get(order);
         if (seen != null && !(ruling instanceof Ruling.Underway)) {
             known.put(order, new Known(seen.ticket(), ruling));
         }
-        say(node, order, ruling);
+        send(node, order, ruling);
     }
 
-    private void say(String node, OrderId order, Ruling ruling) {
+    private void send(String node, OrderId order, Ruling ruling) {
         state.emit(new Effect.Answer(node, new Ruled(order.life(), order.number(), ruling, term)));
     }
 

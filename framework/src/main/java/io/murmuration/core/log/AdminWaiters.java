@@ -9,14 +9,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Mutable, bounded. Who waits for one thing that was ordered. They are told that it is settled only when members that
- * name their orders are committed: a leader that is cut off commits nothing, and a later one knows the order by that.
+ * Holds the admin requests that wait for the same operation. They succeed only when a configuration that lists their
+ * ids is committed: an isolated leader cannot commit it, and a later leader recognizes the requests by it. Not
+ * thread-safe.
  */
 final class AdminWaiters {
-    /**
-     * Beyond it the oldest is forgotten: it asks again. No more than members remember, or they would never name all.
-     */
-    static final int ASKERS_MAX = Members.ORDERS_MAX;
+    /** The oldest waiter beyond this is evicted, and its client retries. A configuration cannot list more ids. */
+    static final int WAITERS_MAX = Members.ORDERS_MAX;
 
     private final AdminRequestDeduplicator deduplicator;
     private final Map<OrderId, String> waiting = new LinkedHashMap<>();
@@ -25,10 +24,9 @@ final class AdminWaiters {
         this.deduplicator = deduplicator;
     }
 
-    /** This order waits for the end. */
     void add(String node, Control message) {
         waiting.put(message.which(), node);
-        if (waiting.size() > ASKERS_MAX) {
+        if (waiting.size() > WAITERS_MAX) {
             waiting.remove(waiting.keySet().iterator().next());
         }
     }
@@ -41,12 +39,12 @@ final class AdminWaiters {
         return waiting.containsKey(order);
     }
 
-    /** Whether all who wait are named as settled. */
+    /** Whether the configuration lists all waiting requests as settled. */
     boolean allIn(Members members) {
         return members.orders().containsAll(waiting.keySet());
     }
 
-    /** These members are committed: whom they name has waited long enough. */
+    /** Completes the requests that this committed configuration lists. */
     void settle(Members members) {
         if (!waiting.isEmpty()) {
             waiting.entrySet().removeIf(each -> {
@@ -59,7 +57,7 @@ final class AdminWaiters {
         }
     }
 
-    /** All who wait are told how it has ended. */
+    /** Sends the result to all waiting requests and removes them. */
     void answerAll(Ruling ruling) {
         waiting.forEach((order, node) -> deduplicator.rule(node, order, ruling));
         waiting.clear();

@@ -5,17 +5,17 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.ForkDetected;
 import java.util.List;
 
-/** What a follower does with entries (figure 2, receiver rules 2 to 4 of AppendEntries). */
+/** Decides which entries a follower accepts (figure 2, receiver rules 2 to 4 of AppendEntries). */
 final class AppendRule {
     private AppendRule() {}
 
     /**
-     * "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm" (§5.3). What lies
-     * inside the compacted prefix is committed and therefore matches.
+     * "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm" (§5.3). Entries in
+     * the compacted prefix are committed and therefore match.
      *
      * @param tail the follower's log
      * @param commit its commit index
-     * @param previous the entry that stands before the leader's entries
+     * @param previous the entry that precedes the leader's entries
      * @return whether the log contains it
      */
     static boolean matches(LogTail tail, long commit, EntryId previous) {
@@ -36,14 +36,14 @@ final class AppendRule {
     }
 
     /**
-     * The first of the leader's entries that the log lacks: "If an existing entry conflicts with a new one (same index
-     * but different terms), delete the existing entry and all that follow it. Append any new entries not already in the
-     * log" (§5.3). A message that is merely old or short conflicts with nothing.
+     * Finds the first of the leader's entries that the log lacks: "If an existing entry conflicts with a new one (same
+     * index but different terms), delete the existing entry and all that follow it. Append any new entries not already
+     * in the log" (§5.3). A message that is merely stale or short causes no conflict.
      *
-     * @param tail the follower's log, which contains what stands before the entries
+     * @param tail the follower's log, which contains the entry that precedes them
      * @param commit its commit index
      * @param entries the leader's entries
-     * @return a position in {@code entries}; their number if the log lacks none
+     * @return a position in {@code entries}, or its size if the log has them all
      */
     static int firstLacking(LogTail tail, long commit, List<Entry> entries) {
         for (int at = 0; at < entries.size(); at++) {
@@ -65,12 +65,12 @@ final class AppendRule {
     }
 
     /**
-     * Whether the entries follow {@code previous} without a gap, with terms that never fall and end at the leader's.
+     * Whether the entries follow {@code previous} without a gap, with terms that never decrease or exceed the leader's.
      *
-     * @param previous what stands before them
+     * @param previous the entry that precedes them
      * @param entries the leader's entries
      * @param term the leader's term
-     * @return false for a message that no leader makes
+     * @return false for a message that no correct leader sends
      */
     static boolean wellFormed(EntryId previous, List<Entry> entries, long term) {
         EntryId before = previous;

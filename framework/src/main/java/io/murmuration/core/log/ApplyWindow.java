@@ -6,9 +6,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Mutable. What the Machine is told: every committed entry once, in order, without a gap, and at most
- * {@link #WINDOW_BYTES} of them before it has applied them ("If commitIndex > lastApplied: increment lastApplied, apply
- * log[lastApplied] to state machine", §5.3).
+ * Passes committed entries to the Machine ("If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied]
+ * to state machine", §5.3). Each entry is passed once, in order and without gaps, and at most {@link #WINDOW_BYTES} are
+ * unapplied at a time. Not thread-safe.
  */
 final class ApplyWindow {
     /** How many bytes of entries may wait in the Machine. */
@@ -34,7 +34,7 @@ final class ApplyWindow {
         applied = index;
     }
 
-    /** A snapshot is about to replace what the Machine holds: it is fed nothing until it says where it starts. */
+    /** Pauses while a snapshot replaces the Machine's state, until the Machine reports its new index. */
     void suspend() {
         ready = false;
         waiting.clear();
@@ -44,12 +44,12 @@ final class ApplyWindow {
     /** The Machine has applied up to this index. */
     void applied(long index) {
         if (!ready) {
-            // Said before it took the snapshot.
+            // The Machine sent this before it installed the snapshot.
             return;
         }
         if (index < applied || index > fed) {
-            throw new InvariantViolation("The Machine says that it applied " + index + " after " + applied
-                    + ", but was fed up to " + fed + ".");
+            throw new InvariantViolation("The Machine reported applied index " + index + " after " + applied
+                    + ", but was given entries only up to " + fed + ".");
         }
         applied = index;
         for (Slice next = waiting.peek(); next != null && next.last() <= index; next = waiting.peek()) {
@@ -58,12 +58,12 @@ final class ApplyWindow {
         }
     }
 
-    /** Up to where the Machine needs no entry any more. */
+    /** The last index that the Machine no longer needs. */
     long applied() {
         return applied;
     }
 
-    /** The next slice for the Machine; empty if there is none, or no room. */
+    /** The next slice for the Machine; empty if there is none or the window is full. */
     List<Entry> next(LogTail tail, long commit) {
         if (!ready || fed >= commit || waitingBytes + tail.size(fed + 1) > WINDOW_BYTES) {
             return List.of();

@@ -13,8 +13,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica that does not lead answers to clients (§8: "that server will reject the client's request and supply
- * information about the most recent leader it has heard from"). Nothing of the request was appended.
+ * Refuses client requests on a replica that is not the leader (§8: "that server will reject the client's request and
+ * supply information about the most recent leader it has heard from"). The refusal guarantees that nothing was
+ * appended.
  */
 final class ClientRedirect {
     private ClientRedirect() {}
@@ -49,9 +50,9 @@ final class ClientRedirect {
     }
 
     private static @Nullable String hint(LogState state, @Nullable String leader) {
-        // Who belongs to the group no more hears of no later leader.
-        String way = state.wayIn();
-        return way == null ? leader : way;
+        // A removed node does not learn about later leaders.
+        String target = state.redirectTarget();
+        return target == null ? leader : target;
     }
 
     private static void answer(LogState state, Peer from, ClientRpc message) {

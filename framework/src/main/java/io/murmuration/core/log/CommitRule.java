@@ -6,7 +6,7 @@ import io.murmuration.core.model.Quorum;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
 
-/** How far the log is committed (§5.3, §5.4.2). The commit index never falls. */
+/** Computes the commit index (§5.3, §5.4.2), which never decreases. */
 final class CommitRule {
     private CommitRule() {}
 
@@ -15,8 +15,8 @@ final class CommitRule {
      * and log[N].term == currentTerm: set commitIndex = N" (figure 2). "Only log entries from the leader's current term
      * are committed by counting replicas" (§5.4.2).
      *
-     * @param members who counts
-     * @param match up to where each of them is known to hold the log durably, the leader itself included
+     * @param members the current configuration
+     * @param match each member's durable match index, including the leader's
      * @param commit the commit index so far
      * @param term the leader's term
      * @param termAt the term of the leader's entry at an index
@@ -32,11 +32,11 @@ final class CommitRule {
 
     /**
      * The follower's commit index. "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last
-     * new entry)" (figure 2), where the last entry that this message verified counts, new or not: what lies behind it
+     * new entry)" (figure 2). The bound is the last entry that this message verified, new or not, because later entries
      * may differ from the leader's log.
      *
      * @param commit the commit index so far
-     * @param leaderCommit what the leader says
+     * @param leaderCommit the leader's commit index
      * @param verified the last index that the leader's message verified
      * @return the new commit index, or the old one
      */

@@ -15,12 +15,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. What stands in front of the entries (§7): the snapshot that the log rests on, and the one that is about to
- * replace what the log lacks. "If instead the snapshot describes a prefix of its log, then log entries covered by the
- * snapshot are deleted but entries following the snapshot are still valid and must be retained."
+ * Compacts the log and installs snapshots from other nodes (§7). "If instead the snapshot describes a prefix of its
+ * log, then log entries covered by the snapshot are deleted but entries following the snapshot are still valid and must
+ * be retained." Not thread-safe.
  *
- * <p>A prefix is dropped only when a snapshot that includes it is durable; what the journal says about it is durable
- * before anything that it replaces is deleted.
+ * <p>A prefix is dropped only when a snapshot that includes it is durable. The journal record of the new base is
+ * durable before anything that it replaces is deleted.
  */
 final class CompactedPrefix {
     /** No follower needs an old part of the log. */
@@ -30,20 +30,20 @@ final class CompactedPrefix {
     private final @Nullable UUID group;
     private boolean stateless;
     private @Nullable Held held;
-    /** Waits for the fence. */
+    /** A received snapshot that waits for the fence. */
     private @Nullable Coming early;
 
     private @Nullable Coming installing;
     private long installingSequence;
-    /** The index of the snapshot that was last to go to the Machine. */
+    /** The index of the last snapshot sent to the Machine. */
     private long restoring;
-    /** The snapshot that a write in flight makes the log rest on; 0 if there is none. */
+    /** The index of the snapshot that an in-flight write bases the log on; 0 if there is none. */
     private long covering;
 
     private long coveringSequence;
     private long covered;
 
-    /** A snapshot from another node, durable here. */
+    /** A snapshot from another node that is durable on this one. */
     private record Coming(EntryId last, Members members, Object image) {}
 
     CompactedPrefix(LogState state, @Nullable UUID group) {
@@ -51,7 +51,7 @@ final class CompactedPrefix {
         this.group = group;
     }
 
-    /** The Machine of this replica has no state, and waits for one. */
+    /** Records that the Machine has no state and waits for one. */
     void stateless() {
         stateless = true;
     }
@@ -67,7 +67,7 @@ final class CompactedPrefix {
         return held == null ? 0 : held.last().index();
     }
 
-    /** This node holds a snapshot, durably. */
+    /** Records a durable local snapshot, if it is the newest. */
     void hold(Held snapshot) {
         Held known = held;
         if (known == null || snapshot.last().index() > known.last().index()) {
@@ -75,31 +75,28 @@ final class CompactedPrefix {
         }
     }
 
-    /** A snapshot of this node can no longer be read. */
+    /** Forgets a local snapshot that can no longer be read. */
     void lost(SnapshotId id) {
         if (held != null && held.id().equals(id)) {
             held = null;
         }
     }
 
-    /**
-     * Whether what the Machine says of a state at this index is out of date: a snapshot that reaches further is on its
-     * way to it.
-     */
+    /** Whether the Machine's report of a state at this index is stale, because it was sent a later snapshot. */
     boolean outdated(long index) {
         return index < restoring;
     }
 
     /**
-     * Forgets what the newest snapshot includes, but for a tail for slow followers, and nothing behind the pin. What
-     * the Machine has not applied is left alone: it did not say yet where it starts, or the snapshot is one that was
-     * pulled and not needed, and the Machine is still to be fed what it includes.
+     * Drops the entries that the newest snapshot includes, except a tail for slow followers and everything after the
+     * pin. Does nothing until the Machine has applied up to that snapshot: it may not have reported its starting index
+     * yet, or the snapshot was pulled but not installed and the Machine still needs those entries.
      */
     void trim(long pin, long now) {
         trim(pin, state.settings().tailBytesMax(), now);
     }
 
-    /** The same with another tail. */
+    /** The same with a given tail size. */
     void trim(long pin, long tailBytes, long now) {
         Held newest = held;
         if (newest == null || newest.last().index() > Math.min(state.commit(), state.applied())) {
@@ -123,11 +120,11 @@ final class CompactedPrefix {
         }
     }
 
-    /** A snapshot from another node is durable here. Its {@code image} goes to the Machine when the log rests on it. */
+    /** Installs a durable snapshot from another node. The Machine gets {@code image} once the log is based on it. */
     void install(EntryId last, Members members, Object image, long fence, boolean leads, long now) {
         Coming coming = new Coming(last, members, image);
         if (last.term() > fence) {
-            // F1: nothing of a term before its ballot is durable.
+            // F1: accept nothing from a term before the term and vote are durable.
             early = coming;
             state.emit(new Effect.TermSeen(last.term()));
             return;
@@ -145,7 +142,7 @@ final class CompactedPrefix {
         }
     }
 
-    /** The fence has moved. */
+    /** Installs a waiting snapshot if the fence has reached its term. */
     void fenced(long fence, boolean leads, long now) {
         Coming waiting = early;
         if (waiting != null && waiting.last().term() <= fence) {
@@ -153,7 +150,7 @@ final class CompactedPrefix {
         }
     }
 
-    /** The Store has answered. */
+    /** Finishes the compaction or installation that waited for this write. */
     void written(long sequence) {
         if (covering > 0 && sequence >= coveringSequence) {
             long index = covering;
@@ -169,7 +166,7 @@ final class CompactedPrefix {
         }
     }
 
-    /** A Machine without a state takes one that the log goes on from. */
+    /** Whether the Machine has no state and the log continues from this snapshot. */
     private boolean restores(EntryId last) {
         if (!stateless || last.index() < state.tail().base().index()) {
             return false;
@@ -203,9 +200,9 @@ final class CompactedPrefix {
         return sequence;
     }
 
-    /** The Store fills in the ballot. */
+    /** The Store fills in the term and vote. */
     private Base base(EntryId last, Members members) {
-        UUID id = Objects.requireNonNull(group, "A Log runs only once its group is founded.");
+        UUID id = Objects.requireNonNull(group, "A Log runs only after its group is bootstrapped.");
         return new Base(id, state.self().incarnation(), state.founded(), members, Ballot.NONE, last);
     }
 }

@@ -8,14 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Mutable. Which members are in force (§6): "a server always uses the latest configuration in its log, regardless of
- * whether the entry is committed". So they come with the append and go with the truncation.
+ * Tracks the configurations in the log (§6): "a server always uses the latest configuration in its log, regardless of
+ * whether the entry is committed". A configuration takes effect when it is appended, and a truncation reverts it. Not
+ * thread-safe.
  */
 final class ConfigurationHistory {
-    /** Who, from which index on. */
+    /** A configuration and the index from which it applies. */
     record Since(Members members, long index) {}
 
-    /** Ascending; the first is the base and stays. */
+    /** In index order. The first is the base's configuration, so the list is never empty. */
     private final ArrayList<Since> history = new ArrayList<>();
 
     ConfigurationHistory(Members baseMembers, long baseIndex) {
@@ -30,12 +31,12 @@ final class ConfigurationHistory {
         return latest().members();
     }
 
-    /** Whether any members that are remembered name this peer. */
+    /** Whether any remembered configuration contains this peer. */
     boolean named(Peer peer) {
         return history.stream().anyMatch(since -> since.members().contains(peer));
     }
 
-    /** Looks for changes among appended entries. */
+    /** Records the configurations among appended entries. */
     void appended(List<Entry> entries) {
         for (Entry entry : entries) {
             if (entry.payload() instanceof MembersSet set) {
@@ -44,7 +45,7 @@ final class ConfigurationHistory {
         }
     }
 
-    /** The members in force at an index from the base on. */
+    /** The configuration at an index, which must be at least the base. */
     Members at(long index) {
         int last = history.size() - 1;
         while (last > 0 && history.get(last).index() > index) {
@@ -53,20 +54,20 @@ final class ConfigurationHistory {
         return history.get(last).members();
     }
 
-    /** The base moves up: what was in force there is the base's. */
+    /** Moves the base up to this index. */
     void dropTo(long index) {
         Members members = at(index);
         history.removeIf(since -> since.index() <= index);
         history.add(0, new Since(members, index));
     }
 
-    /** A snapshot stands for everything up to this index; what the entries behind it have set stays. */
+    /** Sets the base to an installed snapshot, and keeps the configurations of later entries. */
     void restart(Members members, long index) {
         history.removeIf(since -> since.index() <= index);
         history.add(0, new Since(members, index));
     }
 
-    /** Forgets what the entries from this index on had set. */
+    /** Reverts the configurations from this index on. */
     void truncated(long from) {
         while (history.size() > 1 && latest().index() >= from) {
             history.remove(history.size() - 1);

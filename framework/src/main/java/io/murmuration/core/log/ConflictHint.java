@@ -3,19 +3,19 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.EntryId;
 
 /**
- * Where two logs part (§5.3): "When rejecting an AppendEntries request, the follower can include the term of the
- * conflicting entry and the first index it stores for that term." One message, at most two, for each term in which the
- * logs differ, however many entries that are.
+ * Finds where two logs diverge (§5.3): "When rejecting an AppendEntries request, the follower can include the term of
+ * the conflicting entry and the first index it stores for that term." It takes at most two messages for each term in
+ * which the logs differ, regardless of the number of entries.
  */
 final class ConflictHint {
     private ConflictHint() {}
 
     /**
-     * The follower's side.
+     * Computes the follower's hint.
      *
      * @param tail the follower's log, which does not contain {@code previous}
-     * @param commit its commit index: the leader's log equals it up to there, so no hint points below
-     * @param previous what the leader asked for
+     * @param commit its commit index; the logs are equal up to there, so no hint is lower
+     * @param previous the previous entry of the rejected message
      * @return the last entry if the log is too short, else the conflicting term and its first index
      */
     static EntryId hint(LogTail tail, long commit, EntryId previous) {
@@ -27,12 +27,12 @@ final class ConflictHint {
     }
 
     /**
-     * The leader's side: the next entry to ask for. Logs that hold one entry of a term hold the same first entry of it,
-     * so a term that the leader has too is left at its last entry, and one that it lacks is skipped as a whole.
+     * Computes the next index for the leader to probe. Logs that share an entry of a term also share that term's first
+     * entry. The leader therefore probes its last entry of the hinted term, or skips the whole term if it has none.
      *
      * @param tail the leader's log
      * @param rejected the index that the follower did not have
-     * @param hint what the follower said
+     * @param hint the follower's hint
      * @return an index below {@code rejected}, at least the leader's base
      */
     static long previous(LogTail tail, long rejected, EntryId hint) {

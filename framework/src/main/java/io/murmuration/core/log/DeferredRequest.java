@@ -5,11 +5,13 @@ import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.Peer;
 import org.jspecify.annotations.Nullable;
 
-/** Mutable. The request of the highest term above the fence, the newest among equals: it waits for the fence (F2). */
+/**
+ * Holds an AppendEntries from a term above the fence until the fence reaches it (F2). Keeps only the newest request of
+ * the highest term. Not thread-safe.
+ */
 final class DeferredRequest {
     private @Nullable Request request;
 
-    /** A leader's entries. */
     record Request(Peer from, AppendEntries message) {}
 
     void hold(Peer from, LogRpc message) {
@@ -19,7 +21,7 @@ final class DeferredRequest {
         }
     }
 
-    /** The request that waits, if the fence has come to it; once. */
+    /** Removes and returns the request if the fence has reached its term; otherwise returns null. */
     @Nullable
     Request take(long fence) {
         Request waiting = request;

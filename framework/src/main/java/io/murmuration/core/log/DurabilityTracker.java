@@ -6,15 +6,15 @@ import io.murmuration.core.model.LostPatience;
 import java.util.ArrayDeque;
 
 /**
- * Mutable. How far the log in memory is on disk. A write is known by its sequence and never by its indices: an entry
- * can be replaced, and come back, while writes are in flight. What a later write replaced, an earlier one no longer
- * makes durable.
+ * Tracks how much of the log is on disk. A write is identified by its sequence number, never by its indexes, because an
+ * entry can be replaced and restored while writes are in flight. A write does not make durable the indexes that a later
+ * write has replaced. Not thread-safe.
  */
 final class DurabilityTracker {
-    /** A local time-out is at least 60 s and means "stop loudly". */
-    static final long PATIENCE_NANOS = 60_000_000_000L;
+    /** Generous, because a write that times out stops the replica. */
+    static final long WRITE_TIMEOUT_NANOS = 60_000_000_000L;
 
-    /** A check that comes so late was held up itself. */
+    /** A check that runs this late indicates that the process was paused. */
     private static final long PAUSE_NANOS = 1_000_000_000L;
 
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
@@ -45,7 +45,7 @@ final class DurabilityTracker {
         return durable;
     }
 
-    /** Counts a write that makes the log from {@code first} on what it is now, up to {@code last}. */
+    /** Registers a write that replaces the log from {@code first} on with entries up to {@code last}. */
     long begin(long first, long last, long now) {
         durable = Math.min(durable, first - 1);
         for (Pending earlier : pending) {
@@ -55,16 +55,13 @@ final class DurabilityTracker {
         return sequence;
     }
 
-    /** Counts a write that changes nothing about what the log holds. */
+    /** Registers a write that does not change the entries. */
     long note(long now) {
         pending.add(new Pending(++sequence, now, 0));
         return sequence;
     }
 
-    /**
-     * Counts the write that lets a snapshot stand for everything up to its index. Entries behind it that are kept are
-     * as durable as they were; others are gone.
-     */
+    /** Registers the write that installs a snapshot. Entries that are kept remain as durable as they were. */
     long install(long snapshot, long kept, long now) {
         durable = Math.min(durable, kept);
         for (Pending earlier : pending) {
@@ -74,12 +71,12 @@ final class DurabilityTracker {
         return sequence;
     }
 
-    /** {@return the number of the last write that the Store has answered, whatever it was for} */
+    /** {@return the sequence number of the last completed write of any kind} */
     long answered() {
         return answered;
     }
 
-    /** The Store has answered: this write and all before it are on disk. */
+    /** Records that this write and all earlier ones are on disk. */
     void written(long number) {
         answered = Math.max(answered, number);
         for (Pending next = pending.peek(); next != null && next.sequence <= number; next = pending.peek()) {
@@ -94,24 +91,24 @@ final class DurabilityTracker {
         return oldest == null ? 0 : now - oldest.since;
     }
 
-    /** When the oldest write will have waited too long. */
-    long patienceEnds() {
+    /** When the oldest write times out. */
+    long writeDeadline() {
         Pending oldest = pending.peek();
-        return oldest == null ? Deadline.NEVER : oldest.since + PATIENCE_NANOS;
+        return oldest == null ? Deadline.NEVER : oldest.since + WRITE_TIMEOUT_NANOS;
     }
 
-    /** Stops the replica when the Store has been silent for too long. */
+    /** Stops the replica if the oldest write has timed out. */
     void check(long now) {
         Pending oldest = pending.peek();
-        if (oldest == null || !Deadline.due(patienceEnds(), now)) {
+        if (oldest == null || !Deadline.due(writeDeadline(), now)) {
             return;
         }
-        if (now - patienceEnds() > PAUSE_NANOS) {
-            // This whole process stood still: the answer may wait in the mailbox, so the Store is given its time anew.
+        if (now - writeDeadline() > PAUSE_NANOS) {
+            // The whole process was paused and the reply may be in the mailbox, so restart the timeouts.
             pending.forEach(write -> write.since = now);
         } else {
             throw new LostPatience("The Store has not answered write " + oldest.sequence
-                    + " for 60 s; look at this node's disk. The replica stops and starts anew.");
+                    + " for 60 s, so the replica restarts. Check this node's disk.");
         }
     }
 

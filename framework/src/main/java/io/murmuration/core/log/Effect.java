@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** What a {@link ReplicatedLog} wants done. The shell does it in the order given. */
+/** An action that a {@link ReplicatedLog} asks its actor to perform. Effects must be performed in order. */
 public sealed interface Effect {
     /**
-     * Does it.
+     * Calls the port's method for this effect.
      *
-     * @param port the shell
+     * @param port performs the effect
      */
     void to(Port port);
 
@@ -51,9 +51,9 @@ public sealed interface Effect {
     }
 
     /**
-     * A record for the Store, to be written after all that was handed over before.
+     * A record for the Store, to be written after all earlier ones.
      *
-     * @param sequence this Log's count of writes
+     * @param sequence the write's sequence number in this Log
      * @param record the record
      * @param preceding metadata to write before it, in the same atomic write
      */
@@ -61,7 +61,7 @@ public sealed interface Effect {
         /**
          * A write of one record.
          *
-         * @param sequence this Log's count of writes
+         * @param sequence the write's sequence number in this Log
          * @param record the record
          */
         public Write(long sequence, StoreRecord record) {
@@ -75,7 +75,7 @@ public sealed interface Effect {
                     : Stream.concat(preceding.stream(), Stream.of(record)).toList();
         }
 
-        /** {@return the record, which must be one of appended entries} */
+        /** {@return the record, which must be an {@link EntriesAppended}} */
         public EntriesAppended appended() {
             return (EntriesAppended) record;
         }
@@ -87,13 +87,13 @@ public sealed interface Effect {
     }
 
     /**
-     * Nothing below this term is acknowledged from now on.
+     * Confirms that the Log acknowledges nothing from a lower term any more.
      *
      * @param term the fence
-     * @param attempt which fence Election asked for
+     * @param attempt identifies Election's request
      * @param last the end of the log in memory, durable or not
-     * @param members the members in force
-     * @param mayStand whether this node may stand for election
+     * @param members the current configuration
+     * @param mayStand whether this node may campaign
      */
     record Fenced(long term, long attempt, EntryId last, Members members, boolean mayStand) implements Effect {
         @Override
@@ -103,7 +103,7 @@ public sealed interface Effect {
     }
 
     /**
-     * A message of a higher term has come.
+     * Reports a message from a higher term.
      *
      * @param term that term
      */
@@ -115,10 +115,10 @@ public sealed interface Effect {
     }
 
     /**
-     * The leader of the fence's term has sent entries.
+     * Reports a message from the leader of the fence's term.
      *
      * @param term the fence's term
-     * @param leader who leads it
+     * @param leader its leader
      */
     record LeaderHeard(long term, String leader) implements Effect {
         @Override
@@ -128,12 +128,12 @@ public sealed interface Effect {
     }
 
     /**
-     * Other members are in force (appended, or rolled back), or this node may no longer stand: its removal is
-     * committed.
+     * Reports that a configuration was appended or reverted, or that this node may no longer campaign because its
+     * removal is committed.
      *
-     * @param members the members in force
-     * @param index the index of the entry that set them, or of the base
-     * @param mayStand whether this node may stand for election: it votes, or did by what is committed
+     * @param members the current configuration
+     * @param index the index of the configuration's entry, or of the base
+     * @param mayStand whether this node may campaign: it is a voter in the current or the committed configuration
      */
     record MembersChanged(Members members, long index, boolean mayStand) implements Effect {
         @Override
@@ -143,12 +143,12 @@ public sealed interface Effect {
     }
 
     /**
-     * A read waits for a round that starts from now on.
+     * Asks Election to confirm a read with a heartbeat round that starts after this effect.
      *
-     * @param asker the node of the Gateway that asked
-     * @param life that Gateway's life
+     * @param asker the node of the requesting Gateway
+     * @param life that Gateway's instance id
      * @param id that Gateway's number for the reads
-     * @param index the commit index, which the asker must apply before it reads
+     * @param index the commit index, which that node must apply before it reads
      * @param term the term that this node leads
      */
     record ConfirmRead(String asker, UUID life, long id, long index, long term) implements Effect {
@@ -159,12 +159,12 @@ public sealed interface Effect {
     }
 
     /**
-     * The Log is alive.
+     * Answers a health probe.
      *
      * @param last the end of the log
      * @param commit the commit index
      * @param durable the index up to which the log is on this node's disk
-     * @param written the number of the last write that the Store has answered, whatever it was for
+     * @param written the sequence number of the last completed write of any kind
      */
     record LogPulse(EntryId last, long commit, long durable, long written) implements Effect {
         @Override
@@ -174,10 +174,10 @@ public sealed interface Effect {
     }
 
     /**
-     * Leadership is being handed over: for the own Election.
+     * Reports a step of a leadership transfer to this node's Election.
      *
      * @param term the term that this node leads
-     * @param step what Log has to say
+     * @param step the step
      */
     record HandOver(long term, HandOverStep step) implements Effect {
         @Override
@@ -187,10 +187,10 @@ public sealed interface Effect {
     }
 
     /**
-     * The next committed entries for the Machine: each index once, without a gap.
+     * The next committed entries for the Machine. Each index is delivered once, without gaps.
      *
      * @param entries at least one
-     * @param answering whether this node leads, so that its Machine answers the askers
+     * @param answering whether this node is the leader, so that its Machine replies to the clients
      */
     record Committed(List<Entry> entries, boolean answering) implements Effect {
         /** Copies the list. */
@@ -205,9 +205,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Pull this snapshot: the leader no longer has the entries that are needed here.
+     * Pulls a snapshot, because the leader has compacted entries that this node needs.
      *
-     * @param snapshot where it is held
+     * @param snapshot the snapshot and its holder
      */
     record Fetch(Held snapshot) implements Effect {
         @Override
@@ -217,10 +217,10 @@ public sealed interface Effect {
     }
 
     /**
-     * The state is this snapshot's from now on.
+     * Replaces the Machine's state with a snapshot.
      *
      * @param index the last index that it includes
-     * @param image what {@link ReplicatedLog#install} was given
+     * @param image the image that was passed to {@link ReplicatedLog#install}
      */
     record Restore(long index, Object image) implements Effect {
         @Override
@@ -230,7 +230,7 @@ public sealed interface Effect {
     }
 
     /**
-     * The log rests on the snapshot at this index, durably: older ones are needed no more.
+     * Reports that the log is durably based on a snapshot, so older snapshots can be deleted.
      *
      * @param index the last index that the snapshot includes
      */
@@ -242,7 +242,7 @@ public sealed interface Effect {
     }
 
     /**
-     * A snapshot was to be installed, and was not.
+     * Reports that a received snapshot was not installed.
      *
      * @param index the last index that it includes
      */
@@ -254,9 +254,9 @@ public sealed interface Effect {
     }
 
     /**
-     * This leader was removed from the group, and the entry that says so is committed.
+     * Reports that this leader's removal from the group is committed, and that it steps down.
      *
-     * @param term the term that it leads
+     * @param term its term
      */
     record SteppedDown(long term) implements Effect {
         @Override
@@ -266,9 +266,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Who is this node in this life of its disk? Its answer is told by {@link MembersDesk#met}.
+     * Asks a node for its incarnation. The reply is passed to {@link MembersDesk#met}.
      *
-     * @param node the name of a node that is to belong to the group
+     * @param node the name of a node that is to join the group
      */
     record Identify(String node) implements Effect {
         @Override
@@ -278,9 +278,9 @@ public sealed interface Effect {
     }
 
     /**
-     * This node belongs to the group from now on, as a learner first. Said until it answers an append.
+     * Tells a node that it has been added as a learner. Repeated until it answers an AppendEntries.
      *
-     * @param peer the node in this life of its disk
+     * @param peer the node and its incarnation
      */
     record Invite(Peer peer) implements Effect {
         @Override
@@ -289,7 +289,7 @@ public sealed interface Effect {
         }
     }
 
-    /** The log is full: a snapshot would make room. */
+    /** Requests a snapshot, so that the log can be compacted. */
     record TakeSnapshot() implements Effect {
         @Override
         public void to(Port port) {
@@ -297,7 +297,7 @@ public sealed interface Effect {
         }
     }
 
-    /** The first proposal waits: send the batch once the mailbox has been drained. */
+    /** Requests a flush once the mailbox has been drained, so that waiting proposals form one batch. */
     record FlushSoon() implements Effect {
         @Override
         public void to(Port port) {
@@ -306,7 +306,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Something that an operator can act on.
+     * Logs a warning that an operator can act on.
      *
      * @param what a full sentence
      */
@@ -344,7 +344,7 @@ public sealed interface Effect {
     }
 
     /**
-     * The deletion of the group is committed.
+     * Reports that the group's deletion is committed.
      *
      * @param index the index of its entry
      */

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * Mutable. Raises the group's feature level when every member, learners included, allows a higher one.
+ * Raises the group's feature level when every member, learners included, allows a higher one. Not thread-safe.
  *
  * <p>Announcements only start the attempt: a member may have been stopped and rolled back since it sent one. The leader
  * then asks all members, and appends the activation only if all of them confirm within one election timeout. The
@@ -37,7 +37,7 @@ final class FeatureActivation {
     private long round;
     private long roundEnds = Deadline.NEVER;
     private int incompleteRounds;
-    /** The index of the members for which the announcements do not suffice. Keeps {@link #step} off the hot path. */
+    /** The configuration index for which announcements are missing or too low. Keeps {@link #step} off the hot path. */
     private long blockedAt = NOT_BLOCKED;
 
     FeatureActivation(

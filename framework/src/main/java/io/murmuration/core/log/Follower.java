@@ -18,22 +18,20 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. What a replica does with the entries of one term's leader (§5.3). It acknowledges only what is durable, and
- * only to that term: the object ends when the fence moves, and what waited in it with it.
+ * Handles the messages of one term's leader (§5.3). It acknowledges only durable entries, and only in that term: when
+ * the fence moves, this object and its pending replies are discarded. Not thread-safe.
  */
 final class Follower {
-    /**
-     * Replies that wait for the disk; beyond it the oldest is dropped, as a message may be, and the leader asks again.
-     */
+    /** The maximum number of replies waiting for the disk. The oldest is dropped, like a lost message. */
     private static final int REPLIES_MAX = 64;
 
     /**
-     * The types are said again after so many election time-outs: if the first word of a restarted node is lost, its
-     * leader goes by what the version before knew.
+     * The interval between announcements, in T. If a restarted node's first one is lost, the leader assumes the types
+     * of its previous version until the next.
      */
     static final int TYPES_TIMEOUTS = 20;
 
-    /** The same while this node allows a higher feature level, whose activation a lost announcement holds back. */
+    /** The interval while this node allows a higher feature level, whose activation a lost announcement delays. */
     static final int PENDING_LEVEL_TIMEOUTS = 4;
 
     private final LogState state;
@@ -56,13 +54,13 @@ final class Follower {
         this.term = term;
     }
 
-    /** The node that leads this term as far as is known here, never this one. */
+    /** The known leader of this term; null if it is unknown or this node. */
     @Nullable
     String hint() {
         return state.self().node().equals(leader) ? null : leader;
     }
 
-    /** Election, or a message, says who leads this term. */
+    /** Records this term's leader, as reported by Election or by a message. */
     void follow(String node) {
         if (leader != null && !leader.equals(node)) {
             throw new ForkDetected(
@@ -89,8 +87,8 @@ final class Follower {
         LogTail tail = state.tail();
         EntryId previous = message.previous();
         if (!AppendRule.wellFormed(previous, message.entries(), term)) {
-            throw new InvariantViolation("The leader " + from + " of term " + term + " has sent entries behind "
-                    + previous + " that do not follow each other, or are of a later term.");
+            throw new InvariantViolation("The leader " + from + " of term " + term + " sent entries after " + previous
+                    + " that do not follow each other, or are of a later term.");
         }
         if (!AppendRule.matches(tail, state.commit(), previous)) {
             EntryId hint = ConflictHint.hint(tail, state.commit(), previous);
@@ -110,13 +108,13 @@ final class Follower {
             state.commitTo(commit);
             state.reportIfDeleted();
         }
-        // Before an entry of its own term is committed a leader does not know what is (§8).
+        // A leader's commit index may be stale until it has committed an entry of its own term (§8).
         if (state.startup().isAwaited() && message.commit() <= verified && tail.term(state.commit()) == term) {
             state.startup().level(state.commit());
         }
     }
 
-    /** The leader says something else than entries. */
+    /** Handles a message from the leader other than AppendEntries. */
     void told(Peer from, LogRpc message, long now) {
         if (message instanceof LogRpc.LineageIs lineage) {
             state.forks().received(from, lineage);
@@ -134,7 +132,7 @@ final class Follower {
         }
     }
 
-    /** Why this node does not count in this term, or not yet; or null. */
+    /** Why this node does not count toward the quorum or has not caught up yet; otherwise null. */
     @Nullable
     String whyApart() {
         Distrusted said = distrusted;
@@ -142,9 +140,10 @@ final class Follower {
                 ? state.startup().why(state)
                 : String.format(
                         Locale.ROOT,
-                        "%s, which leads term %d, neither feeds nor counts this node, which does not hold what it had"
-                                + " acknowledged up to index %,d: its disk was restored or damaged. Stop it, empty its"
-                                + " data folder, start it again, and order members().replace(\"%s\").",
+                        "%s, the leader of term %d, excludes this node from replication and the quorum, because it"
+                                + " has lost entries that it acknowledged up to index %,d. Its disk was restored or"
+                                + " corrupted. Stop it, empty its data directory, start it again, and call"
+                                + " members().replace(\"%s\").",
                         leader,
                         term,
                         said.acknowledged(),
@@ -152,8 +151,8 @@ final class Follower {
     }
 
     /**
-     * The leader no longer has what is needed here: its snapshot is pulled, and until then it is told where this log
-     * is. What is committed here equals its log.
+     * Pulls an offered snapshot unless this node has already committed up to it. Meanwhile it reports its commit index,
+     * up to which its log equals the leader's.
      */
     private void offered(Peer from, SnapshotOffer message) {
         if (!state.forks().admits(term, message.snapshot().last())) {
@@ -172,7 +171,7 @@ final class Follower {
         state.emit(new Effect.Fetch(message.snapshot()));
     }
 
-    /** More of the log is durable: what waited for it is acknowledged, all in one reply. */
+    /** Acknowledges, in one reply, all waiting entries that have become durable. */
     void durable() {
         long durable = state.durability().durable();
         Waiting latest = null;
@@ -190,8 +189,8 @@ final class Follower {
     }
 
     /**
-     * A Machine that hangs must not fill this node's memory with what it does not apply: entries beyond twice the bound
-     * are not taken, and the leader sends them again.
+     * Whether the entries fit within twice the log limit, so that a stalled Machine cannot exhaust this node's memory.
+     * The leader resends entries that do not fit.
      */
     private boolean room(List<Entry> entries) {
         return entries.isEmpty()
@@ -199,7 +198,7 @@ final class Follower {
                         <= 2 * state.settings().logBytesMax();
     }
 
-    /** Nothing more is applied once the log is full, so no snapshot would come by itself if the last one failed. */
+    /** A full log applies nothing more, so only this request can trigger a snapshot if the last one failed. */
     private void makeRoom(long now) {
         state.prefix().trim(CompactedPrefix.NO_PIN, now);
         if (!asked || Deadline.due(askAt, now)) {
@@ -238,10 +237,7 @@ final class Follower {
         waiting.add(reply);
     }
 
-    /**
-     * At once when the leader is new, then at most ten times in a heartbeat interval's two: Election has heartbeats
-     * too.
-     */
+    /** Reports a new leader immediately, then at most every T / 20, because Election also receives heartbeats. */
     private void tellLeaderHeard(Peer from, long now) {
         if (!told || Deadline.due(typesAt, now)) {
             announce(from.node(), now);

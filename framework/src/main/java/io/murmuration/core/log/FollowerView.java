@@ -3,34 +3,34 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.Peer;
 
 /**
- * What a leader's Log knows of another member at one moment. Times are in nanoseconds.
+ * A point-in-time view of what the leader's Log knows about another member. Times are in nanoseconds.
  *
  * @param peer the member
- * @param feeding how it is fed
- * @param match up to where it is known to hold the log durably
- * @param answered whether it has said anything since it was met
- * @param silence how long its Log has not been heard; an idle one is spoken to each two election time-outs only; 0
- *     while the group dozes
- * @param stillness how long it has come no closer to the end of the log, though it lacks something
+ * @param feeding its replication state
+ * @param match its durable match index
+ * @param answered whether it has replied to this leader
+ * @param silence the time since its Log last replied; an idle follower is contacted only every 2 T; 0 while the group
+ *     is quiescent
+ * @param stillness how long it has made no progress since it fell behind
  */
 public record FollowerView(Peer peer, Feeding feeding, long match, boolean answered, long silence, long stillness) {
-    /** How a member is fed. */
+    /** A member's replication state. */
     public enum Feeding {
-        /** It is being asked where the logs part. */
+        /** The leader is probing where the logs diverge. */
         PROBED,
-        /** It is sent entries. */
+        /** It is receiving entries. */
         FED,
-        /** It needs what the leader no longer has, and was offered a snapshot that it has not begun to pull. */
+        /** It needs compacted entries, and has not begun to pull the snapshot that it was offered. */
         OFFERED,
-        /** It pulls a snapshot, or puts it in place. */
+        /** It is pulling or installing a snapshot. */
         PULLS,
-        /** It needs what the leader no longer has, and there is no snapshot to offer. */
+        /** It needs compacted entries, and the leader has no snapshot to offer. */
         LACKS,
-        /** It has lost what it had acknowledged: neither fed nor counted in this term. */
+        /** It has lost acknowledged entries, and is excluded from replication and the quorum in this term. */
         DAMAGED
     }
 
-    /** {@return up to where it counts towards a majority} */
+    /** {@return the index up to which it counts toward the quorum} */
     public long counted() {
         return feeding == Feeding.DAMAGED ? 0 : match;
     }

@@ -11,10 +11,10 @@ import io.murmuration.core.model.Peer;
 import java.util.List;
 
 /**
- * Mutable. Compares this replica's history with a leader's before anything of that leader is accepted. Raft's log
- * matching (§5.3) and leader completeness (§5.4) hold only while no node forgets a vote or an acknowledgement, and a
- * node that is restored from a copy forgets both. A difference is thrown as {@link ForkDetected}, before it can
- * overwrite anything.
+ * Compares this replica's history with a leader's before anything from that leader is accepted. Raft's log matching
+ * (§5.3) and leader completeness (§5.4) hold only while no node forgets a vote or an acknowledgement, and a node that
+ * is restored from a copy forgets both. A difference is thrown as {@link ForkDetected}, before it can overwrite
+ * anything. Not thread-safe.
  */
 final class ForkCheck {
 
@@ -38,7 +38,7 @@ final class ForkCheck {
         return lineage;
     }
 
-    /** This replica leads, and its log has activated the level. */
+    /** Adds this replica's own leadership to the lineage, once its log has activated the feature level. */
     void leads(Epoch own) {
         if (!own.equals(lineage.of(own.term()))) {
             adopt(state.self(), new Lineage(List.of(own)));

@@ -37,16 +37,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable, on the hot path. What a replica does while it leads one term (§5.3, §5.4.2): it only appends, it counts its
- * own copy like any other when that is durable, and it commits by counting only entries of its own term. How each
- * follower is sent what it lacks is {@link Replication}'s business.
+ * Leads one term (§5.3, §5.4.2). The leader only appends to its log, counts its own copy only when it is durable, and
+ * commits by counting only entries of its own term. {@link Replication} sends the entries to the followers. On the hot
+ * path. Not thread-safe.
  */
 final class Leader {
-    /** How many batches of own making may be uncommitted; what comes meanwhile waits and goes out together. */
+    /** The maximum number of uncommitted batches. Proposals that arrive meanwhile form the next batch. */
     static final int BATCHES_MAX = 2;
-    /** The largest batch: one message's worth. */
+    /** The maximum size of a batch, which fills one message. */
     static final long BATCH_BYTES = Replication.MESSAGE_BYTES;
-    /** While the log is full a snapshot is asked for each so many election time-outs. */
+    /** The interval between snapshot requests while the log is full, in T. */
     static final int ASK_TIMEOUTS = 10;
     /** How many reads may wait for the first commit of the term. */
     static final int READS_MAX = 1_024;
@@ -68,18 +68,18 @@ final class Leader {
     private final ArrayList<Read> reads = new ArrayList<>();
     private final MembershipCoordinator coordinator;
     private final FeatureActivation activation;
-    /** Both clocks at one moment, from which the stamp of an entry that nobody proposed is reckoned. */
+    /** A reading of both clocks, from which configuration entries get their timestamps. */
     private Moment clocks;
-    /** When a snapshot may be asked for again. */
+    /** When the next snapshot may be requested. */
     private long askAt;
-    /** When something was last refused for lack of room. */
+    /** When a request was last refused as overloaded. */
     private long refusedAt = Deadline.NEVER;
-    /** Whether the group dozes and nothing was asked of it since. */
-    private boolean dozing;
+    /** Whether the group is quiescent and nothing has been appended since. */
+    private boolean quiescent;
 
     private record Read(String asker, ReadIndex message) {}
 
-    /** Begins to lead: with a no-op of its own term, which commits what its predecessors left (§8). */
+    /** Starts the term by appending a no-op, which also commits the entries of earlier terms (§8). */
     Leader(LogState state, Proposals proposals, long term, Moment at) {
         this.state = state;
         this.proposals = proposals;
@@ -128,7 +128,7 @@ final class Leader {
         askForFlush();
     }
 
-    /** The sender retries such a message, so a new group takes every command although it has yet to activate. */
+    /** The sender retries such a message, so a new group accepts commands that arrive before its activation. */
     private boolean awaitsActivation(Propose message, long now) {
         return state.members().featureLevel() < state.settings().capabilities().featureLevel()
                 && !message.proposals().stream().allMatch(each -> isActive(each.command()))
@@ -140,7 +140,7 @@ final class Leader {
                 <= state.members().featureLevel();
     }
 
-    /** No replica skips a committed entry, so one command that cannot be decoded would stop them all. */
+    /** Refuses the commands that cannot be decoded: replicas never skip a committed entry, so one would stop them. */
     private Propose known(String node, Propose message, long now) {
         Predicate<Encoded> knows = state.settings().knows();
         Predicate<Peer> responsive = peer -> replication.answers(peer, now);
@@ -171,9 +171,9 @@ final class Leader {
     }
 
     /**
-     * The index of a linearizable read: "save the current commit index in a local variable readIndex" (thesis 6.4), but
-     * not before an entry of the own term is committed, since until then the leader does not know which entries are
-     * (§8).
+     * Determines the index of a linearizable read: "save the current commit index in a local variable readIndex"
+     * (thesis 6.4). Waits until an entry of this term is committed, because until then the leader's commit index may be
+     * stale (§8).
      */
     void readIndex(String node, ReadIndex message, long now) {
         if (state.commit() >= noOp) {
@@ -189,7 +189,7 @@ final class Leader {
         reads.add(new Read(node, message));
     }
 
-    /** An operator orders something. */
+    /** Handles an admin request. */
     void control(String node, Control message, Moment at) {
         if (!deduplicator.admits(node, message)) {
             return;
@@ -209,7 +209,7 @@ final class Leader {
         }
     }
 
-    /** No result follows: the asker's own replica learns of the deletion, like every other. */
+    /** No final result is sent: the client's own replica learns of the deletion like every other. */
     private Ruling delete(long now) {
         if (!state.hasLineage()) {
             return new Ruling.Declined("A group can be deleted once feature level " + FeatureLevel.LINEAGE
@@ -217,11 +217,11 @@ final class Leader {
         }
         if (!state.members().deleted()) {
             if (!coordinator.isIdle() || transfer.holdsBack()) {
-                return new Ruling.Underway("The deletion waits for a membership change or a leadership transfer.");
+                return new Ruling.Underway("The deletion is waiting for a membership change or a leadership transfer.");
             }
             appendMembers(state.members().asDeleted(), now);
         }
-        return new Ruling.Underway("The group is being deleted, which waits for a quorum.");
+        return new Ruling.Underway("The group's deletion is waiting for a quorum.");
     }
 
     /** Tells a node that is not a member who the members are, if a quorum is known to follow this leader. */
@@ -238,36 +238,36 @@ final class Leader {
         }
     }
 
-    /** A node has said who it is in this life of its disk. */
+    /** Handles a node's report of its incarnation. */
     void met(Peer peer, Moment at) {
         clocks = at;
         coordinator.met(peer, at.nanos());
     }
 
-    /** A node has said that it belongs to another group of this name. */
+    /** Records that a node belongs to another group of this name. */
     void strays(String node, UUID group) {
         coordinator.strays(node, group);
     }
 
-    /** What is being changed about the members, and what that waits for; or null. */
+    /** Describes the membership change in progress and what it waits for; null if there is none. */
     @Nullable
     String change() {
-        return coordinator.words();
+        return coordinator.status();
     }
 
-    /** Leadership is to go to the best suited voter, for a reason of this Log's own. */
+    /** Transfers leadership to the best-suited voter, without an admin request. */
     void handOverToBest(long now) {
         transfer.toBest(now);
     }
 
-    /** Election says something about a hand-over. */
+    /** Handles a leadership transfer step from Election. */
     void handOver(HandOverStep step, long now) {
         transfer.step(step, now);
     }
 
     /**
-     * Sends what waits, at most two uncommitted batches at a time, and nothing while leadership is handed over: "the
-     * prior leader stops accepting new client requests" (thesis 3.10).
+     * Appends queued proposals, up to two uncommitted batches. Appends nothing during a leadership transfer: "the prior
+     * leader stops accepting new client requests" (thesis 3.10).
      */
     void flush(long now) {
         while (!transfer.holdsBack() && !proposals.isEmpty() && mayBegin()) {
@@ -278,8 +278,8 @@ final class Leader {
     }
 
     /**
-     * Beside an uncommitted batch another one begins only with as many entries as the last one had: what a batch costs
-     * hardly depends on its size, and small ones would keep each other small.
+     * While a batch is uncommitted, the next must have at least as many entries. A batch's cost barely depends on its
+     * size, and small batches would keep each other small.
      */
     private boolean mayBegin() {
         if (state.members().deleted()) {
@@ -288,7 +288,7 @@ final class Leader {
         return batches.isEmpty() || (batches.size() < BATCHES_MAX && proposals.size() >= lastSize);
     }
 
-    /** A follower answers this term. */
+    /** Handles a follower's reply in this term. */
     void reply(Peer from, LogRpc message, long now) {
         if (message instanceof Matched matched) {
             replication.matched(from, matched, now);
@@ -307,30 +307,30 @@ final class Leader {
         }
     }
 
-    /** More of the own log is durable. */
+    /** Called when more of this node's log has become durable. */
     void durable(long now) {
         advance(now);
     }
 
-    /** A follower pulls a snapshot of this node. */
+    /** Records that a follower is pulling a snapshot of this node. */
     void pulled(Peer peer, long snapshot, long now) {
         replication.pulled(peer, snapshot, now);
     }
 
-    /** From here on some follower needs the log. */
+    /** The index after which a follower still needs the entries. */
     long pin(long now) {
         return replication.pin(now);
     }
 
     void doze(boolean dozes, long now) {
-        dozing = dozes;
+        quiescent = dozes;
         replication.doze(dozes, now);
     }
 
-    /** Once: Election looks seldom while the group dozes. */
-    private void rouse() {
-        if (dozing) {
-            dozing = false;
+    /** Notifies Election of the first new entry, because it rarely probes the Log while the group is quiescent. */
+    private void leaveQuiescence() {
+        if (quiescent) {
+            quiescent = false;
             state.pulse();
         }
     }
@@ -349,7 +349,7 @@ final class Leader {
         return Deadline.earlier(at, activation.wakeAt());
     }
 
-    /** Leadership has ended. */
+    /** Ends the leadership and refuses all pending proposals and reads. */
     void end(@Nullable String heard) {
         String successor = heard == null ? transfer.successor() : heard;
         transfer.leadershipEnded();
@@ -368,13 +368,13 @@ final class Leader {
         return matched;
     }
 
-    /** What only a leader can tell. */
+    /** The leader's part of the {@link LogView}. */
     LogView.Leading view(long now) {
         long first = Math.max(state.commit() + 1, noOp);
         return new LogView.Leading(
                 first > state.tail().lastIndex() ? null : new EntryId(first, term),
                 change(),
-                transfer.words(),
+                transfer.status(),
                 refusedAt == Deadline.NEVER ? -1 : now - refusedAt,
                 LogView.followers(replication, now),
                 activation.heldBackBy(now),
@@ -409,7 +409,7 @@ final class Leader {
         }
     }
 
-    /** Never refused and never behind what waits: members are what a full log may be waiting for. */
+    /** Bypasses the limits and the queue, because a full log may need a membership change to make progress. */
     private void appendMembers(Members members, long now) {
         if (members.featureLevel() >= FeatureLevel.LINEAGE) {
             state.forks().leads(epoch);
@@ -425,10 +425,10 @@ final class Leader {
         state.append(batch, now);
         batches.add(state.tail().lastIndex());
         replication.feedAll(now);
-        rouse();
+        leaveQuiescence();
     }
 
-    /** "The leader's own copy counts when durable, not before." */
+    /** The leader's own copy counts only when it is durable. */
     private long counted(Peer peer) {
         return peer.equals(state.self()) ? state.durability().durable() : replication.counted(peer);
     }
@@ -445,8 +445,8 @@ final class Leader {
     }
 
     /**
-     * No-ops are never refused: one a term, they fit into what this bound leaves free of the machine's memory. At the
-     * bound what was kept for followers that no longer pull is let go first: nothing else would come to do it.
+     * Whether a proposal of this size must be refused. At the limit, it first drops the entries kept for followers that
+     * have stopped pulling, because nothing else would. No-ops bypass this check: there is only one per term.
      */
     private boolean overloaded(long size, Moment at) {
         long after = proposals.queueBytes() + size;
@@ -455,7 +455,7 @@ final class Leader {
         }
         boolean full = isFull(after);
         if (full && Deadline.due(askAt, at.nanos())) {
-            // Nothing is applied while all is refused, so none would come by itself if the last one failed.
+            // Nothing is applied while all proposals are refused, so nothing else would retry a failed snapshot.
             askAt = at.nanos() + ASK_TIMEOUTS * state.settings().timeoutNanos();
             state.emit(new Effect.TakeSnapshot());
         }

@@ -12,18 +12,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. How a leader's Log hands leadership over (thesis 3.10): "the prior leader stops accepting new client
- * requests", brings the target's log level with its own, and has Election tell it to campaign. One at a time; what is
- * proposed meanwhile waits in the queue, bounded as ever. If this node still leads after T, it takes proposals again.
+ * Performs the Log's part of a leadership transfer (thesis 3.10): "the prior leader stops accepting new client
+ * requests", brings the target up to date, and has Election tell it to campaign. One transfer runs at a time, and new
+ * proposals wait in the bounded queue. The leader resumes if the target makes no progress for T, or after 3 T. Not
+ * thread-safe.
  *
- * <p>A change of members may be under way: its entries count as any others, so the successor holds them and finishes
- * what it finds.
+ * <p>A membership change may be in progress. Its entries are replicated like any others, so the successor can finish
+ * it.
  */
 final class LeadershipTransfer {
-    /** Somebody who lacks more than this is not waited for: commands would be held back for too long. */
+    /** The maximum lag of a target. Waiting for one that is further behind would hold commands back for too long. */
     static final long BEHIND_BYTES_MAX = Progress.WINDOW_BYTES;
-    /** So many askers are told how it ended; the others ask again. */
-    private static final int ASKERS_MAX = 64;
+    /** The maximum number of requests that are sent the result. The clients of the others retry. */
+    private static final int WAITERS_MAX = 64;
     /** Commands are held back for at most this many election timeouts, even if the target makes progress. */
     private static final int HOLD_TIMEOUTS_MAX = 3;
 
@@ -31,27 +32,27 @@ final class LeadershipTransfer {
     private final Replication replication;
     private final AdminRequestDeduplicator deduplicator;
     private final long term;
-    private final List<Asker> askers = new ArrayList<>();
+    private final List<Waiter> waiters = new ArrayList<>();
     private Phase phase = Phase.IDLE;
     private @Nullable String wanted;
     private @Nullable Peer target;
     private long until;
     private long holdUntil;
-    /** The target's match index when it was last looked at. */
+    /** The target's match index at the last check. */
     private long matched;
 
     private enum Phase {
-        /** Nothing is handed over. */
+        /** No transfer is in progress. */
         IDLE,
-        /** Election is asked who is to take over. */
+        /** Election is choosing the target. */
         ASKING,
-        /** Proposals are held back until the target is level. */
+        /** Proposals are held back until the target has caught up. */
         LEVELLING,
         /** The target is told to campaign. */
         CAMPAIGNING
     }
 
-    private record Asker(String node, Control message) {}
+    private record Waiter(String node, Control message) {}
 
     LeadershipTransfer(LogState state, Replication replication, AdminRequestDeduplicator deduplicator, long term) {
         this.state = state;
@@ -60,34 +61,34 @@ final class LeadershipTransfer {
         this.term = term;
     }
 
-    /** An operator orders that somebody else leads. */
+    /** Handles an admin request to transfer leadership. */
     void ordered(String node, Control message, Order.HandOver order, long now) {
-        Asker asker = new Asker(node, message);
+        Waiter waiter = new Waiter(node, message);
         String to = order.to();
         if (phase != Phase.IDLE) {
-            join(asker, to);
+            join(waiter, to);
         } else if (to != null && voter(to) == null) {
-            rule(asker, new Ruling.Declined(noVoter(to)));
+            rule(waiter, new Ruling.Declined(noVoter(to)));
         } else {
-            askers.add(asker);
+            waiters.add(waiter);
             ask(to, now);
-            rule(asker, new Ruling.Underway("It is being found out who can take over."));
+            rule(waiter, new Ruling.Underway("The leader is choosing a successor."));
         }
     }
 
-    /** Whether this node votes, and nobody else is to lead: then an order that it leads has come about. */
+    /** Whether this node is a voter with no transfer in progress, so a request to make it leader is already met. */
     boolean stays() {
         return phase == Phase.IDLE && voter(state.self().node()) != null;
     }
 
-    /** Leadership is to go to whoever is best suited, for a reason of this Log's own. */
+    /** Starts a transfer to the best-suited voter, without an admin request. */
     void toBest(long now) {
         if (phase == Phase.IDLE) {
             ask(null, now);
         }
     }
 
-    /** Election answers, or has a reason of its own. */
+    /** Handles Election's choice of a target. Election can also start a transfer this way. */
     void step(HandOverStep step, long now) {
         if (step instanceof HandOverStep.Chosen chosen) {
             chosen(chosen.to(), now);
@@ -101,7 +102,7 @@ final class LeadershipTransfer {
         return phase == Phase.LEVELLING || phase == Phase.CAMPAIGNING;
     }
 
-    /** The log of the target, or the own one, has grown. */
+    /** Checks the target's progress after its log or the leader's has grown. */
     void advanced(long now) {
         Peer to = target;
         if (phase == Phase.LEVELLING && to != null && replication.counted(to) > matched) {
@@ -117,9 +118,9 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Looks whether it takes too long.
+     * Abandons the transfer if it has timed out.
      *
-     * @return true if proposals are to be taken again
+     * @return true if proposals were held back and can now be appended
      */
     boolean wake(long now) {
         if (!Deadline.due(wakeAt(), now)) {
@@ -134,76 +135,78 @@ final class LeadershipTransfer {
         return phase == Phase.IDLE ? Deadline.NEVER : until;
     }
 
-    /** Who may lead by now, as a hint for those who are turned away; null if nobody was told to campaign. */
+    /** The likely new leader, as a hint for refused clients; null if no node was told to campaign. */
     @Nullable
     String successor() {
         Peer to = target;
         return phase == Phase.CAMPAIGNING && to != null ? to.node() : null;
     }
 
-    /** How far it is, or null if nothing is handed over. */
+    /** Describes the transfer's progress; null if there is no transfer. */
     @Nullable
-    String words() {
+    String status() {
         return phase == Phase.IDLE ? null : how();
     }
 
-    /** Leadership has ended: whoever wanted it to go to the best suited has got what they wanted. */
+    /** Ends the transfer. If the target was told to campaign, requests that named no target succeed. */
     void leadershipEnded() {
         if (phase == Phase.CAMPAIGNING) {
             Members members = state.members().bare();
-            askers.stream()
-                    .filter(LeadershipTransfer::anybody)
-                    .forEach(asker -> rule(asker, new Ruling.Settled(members)));
+            waiters.stream()
+                    .filter(LeadershipTransfer::namesNoTarget)
+                    .forEach(waiter -> rule(waiter, new Ruling.Settled(members)));
         }
-        askers.clear();
+        waiters.clear();
         phase = Phase.IDLE;
     }
 
-    private static boolean anybody(Asker asker) {
-        return asker.message().order() instanceof Order.HandOver order && order.to() == null;
+    private static boolean namesNoTarget(Waiter waiter) {
+        return waiter.message().order() instanceof Order.HandOver order && order.to() == null;
     }
 
-    private void join(Asker asker, @Nullable String to) {
+    private void join(Waiter waiter, @Nullable String to) {
         Peer chosen = target;
         String whom = chosen == null ? wanted : chosen.node();
         if (to != null && !to.equals(whom)) {
             rule(
-                    asker,
-                    new Ruling.Declined("One hand-over at a time: leadership is being handed to "
-                            + (whom == null ? "whoever is best suited" : whom) + "; order again when that is over."));
+                    waiter,
+                    new Ruling.Declined("A leadership transfer to "
+                            + (whom == null ? "the best-suited voter" : whom) + " is already in progress. Retry when"
+                            + " it has finished."));
             return;
         }
-        boolean known = askers.stream()
+        boolean known = waiters.stream()
                 .anyMatch(
-                        other -> other.message().which().equals(asker.message().which()));
-        if (askers.size() < ASKERS_MAX && !known) {
-            askers.add(asker);
+                        other -> other.message().which().equals(waiter.message().which()));
+        if (waiters.size() < WAITERS_MAX && !known) {
+            waiters.add(waiter);
         }
-        rule(asker, new Ruling.Underway(how()));
+        rule(waiter, new Ruling.Underway(how()));
     }
 
     private String how() {
         return switch (phase) {
-            case LEVELLING -> name() + " is being brought level with this node's log; commands wait meanwhile.";
-            case CAMPAIGNING -> name() + " is level and was told to campaign.";
-            default -> "It is being found out who can take over.";
+            case LEVELLING -> name() + " is catching up with the leader's log; commands are held back meanwhile.";
+            case CAMPAIGNING -> name() + " has caught up and was told to campaign.";
+            default -> "The leader is choosing a successor.";
         };
     }
 
     private String tooLate() {
-        String within = " within the election time-out ("
+        String within = " within the election timeout ("
                 + state.settings().electionTimeout().toMillis() + " ms); ";
-        String rest = state.self().node() + " leads on. Look at that node's disk and network, or name another.";
+        String rest = state.self().node() + " remains the leader. Check the target's disk and network, or choose"
+                + " another node.";
         return switch (phase) {
-            case LEVELLING -> name() + " did not come level" + within + rest;
+            case LEVELLING -> name() + " did not catch up" + within + rest;
             case CAMPAIGNING -> name() + " did not take over" + within + rest;
-            default -> "This node's Election did not say who can take over" + within + "order again.";
+            default -> "The leader did not choose a successor" + within + "retry the request.";
         };
     }
 
     private String name() {
         Peer to = target;
-        return to == null ? "nobody" : to.node();
+        return to == null ? "no node" : to.node();
     }
 
     private void ask(@Nullable String to, long now) {
@@ -221,19 +224,19 @@ final class LeadershipTransfer {
         if (progress == null || progress.state() == Progress.State.DAMAGED) {
             end(
                     new Ruling.Declined(
-                            to.node() + " is not sent the log at present, so it cannot lead. Name another."),
+                            to.node() + " is not receiving the log, so it cannot become leader. Choose another node."),
                     true);
         } else if (progress.state() != Progress.State.REPLICATING) {
-            // Nothing is remembered: the order is said again, and by then it may be near enough.
+            // Keep no state: the client repeats the request, and by then the target may be close enough.
             end(
-                    new Ruling.Underway(to.node() + " lacks what lies behind " + progress.match() + " and is being"
-                            + " brought there; leadership goes to it when it is near the end of the log."),
+                    new Ruling.Underway(to.node() + " lacks the entries after index " + progress.match() + " and is"
+                            + " catching up. The transfer starts when it is near the end of the log."),
                     true);
         } else if (behind(progress) > BEHIND_BYTES_MAX) {
             end(
                     new Ruling.Underway(to.node() + " is "
                             + (state.tail().lastIndex() - progress.match())
-                            + " entries behind; leadership goes to it when it is near the end of the log."),
+                            + " entries behind. The transfer starts when it is near the end of the log."),
                     true);
         } else {
             phase = Phase.LEVELLING;
@@ -245,7 +248,7 @@ final class LeadershipTransfer {
         }
     }
 
-    /** What would have to be sent before it is level, as far as it is worth counting. */
+    /** The target's lag in bytes. Counting stops above {@link #BEHIND_BYTES_MAX}. */
     private long behind(Progress progress) {
         if (progress.match() < state.tail().base().index()) {
             return Long.MAX_VALUE;
@@ -270,13 +273,13 @@ final class LeadershipTransfer {
 
     private String noVoter(String node) {
         List<String> voters = state.members().voters().stream().map(Peer::node).toList();
-        return node + " does not vote in this group, so it cannot lead. Name one of " + voters
+        return node + " is not a voter of this group, so it cannot become leader. Choose one of " + voters
                 + ", or add it to the members first.";
     }
 
     private void end(Ruling ruling, boolean tellElection) {
-        askers.forEach(asker -> rule(asker, ruling));
-        askers.clear();
+        waiters.forEach(waiter -> rule(waiter, ruling));
+        waiters.clear();
         phase = Phase.IDLE;
         target = null;
         wanted = null;
@@ -285,7 +288,7 @@ final class LeadershipTransfer {
         }
     }
 
-    private void rule(Asker asker, Ruling ruling) {
-        deduplicator.rule(asker.node(), asker.message().which(), ruling);
+    private void rule(Waiter waiter, Ruling ruling) {
+        deduplicator.rule(waiter.node(), waiter.message().which(), ruling);
     }
 }

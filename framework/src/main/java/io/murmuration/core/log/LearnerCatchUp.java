@@ -6,20 +6,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. Whether learners have caught up (thesis 4.2.1): "The replication of entries to the new server is split into
+ * Decides whether learners have caught up (thesis 4.2.1): "The replication of entries to the new server is split into
  * rounds, as shown in Figure 4.5. Each round replicates all the log entries present in the leader's log at the start of
  * the round ... If the last round lasts less than an election timeout, then the leader adds the new server to the
- * cluster". Where the thesis waits a fixed number of rounds, this waits while the learner makes progress: a snapshot of
- * minutes is no failure.
+ * cluster". The thesis waits a fixed number of rounds. This class waits while the learner makes progress, so a snapshot
+ * transfer may take minutes. Not thread-safe.
  */
 final class LearnerCatchUp {
-    /** After so many election time-outs without a word, or without progress, a learner is given up. */
-    static final long PATIENCE_TIMEOUTS = 20;
-    /** A snapshot that was pulled takes so many times longer to be put in place, if its learner still answers. */
+    /** How long a learner may be silent or make no progress before it is dropped, in T. */
+    static final long STALL_TIMEOUTS = 20;
+    /** Multiplies the progress timeout of a learner that is installing a snapshot and still replies. */
     static final long INSTALL_FACTOR = 10;
-    /** After so many rounds the log is growing faster than the learner can follow. */
+    /** After this many rounds, the log is assumed to grow faster than the learner can follow. */
     static final int ROUNDS_MAX = 1_000;
-    /** Who was not heard for so many election time-outs is not ready to vote; an idle one is asked each two. */
+    /** A node that is silent for this many T is not ready to vote. An idle follower is contacted every 2 T. */
     static final long READY_TIMEOUTS = 4;
 
     private final TreeMap<Peer, Round> rounds = new TreeMap<>();
@@ -39,16 +39,16 @@ final class LearnerCatchUp {
         }
     }
 
-    /** Nobody is waited for yet; {@code timeout} is T. */
+    /** {@code timeout} is T, in nanoseconds. */
     LearnerCatchUp(long timeout) {
         this.timeout = timeout;
     }
 
-    /** Whether this learner may vote without holding up the group; {@code silence} is {@link Replication#silence}. */
+    /** Whether this learner can vote without delaying the group; {@code silence} is {@link Replication#silence}. */
     boolean ready(Progress learner, long silence, long end, long now) {
         Round round = round(learner, end, now);
         if (round.caughtUp && learner.state() != Progress.State.REPLICATING) {
-            // It has fallen behind while another newcomer was waited for.
+            // It has fallen behind while the leader waited for another learner.
             round.caughtUp = false;
             round.target = end;
             round.beganAt = now;
@@ -62,28 +62,28 @@ final class LearnerCatchUp {
         return round.caughtUp && learner.answered() && silence < READY_TIMEOUTS * timeout;
     }
 
-    /** Why this learner is given up, or null. */
+    /** Why this learner must be dropped, or null. */
     @Nullable
-    String hopeless(Progress learner, long unheard, long end, long now) {
+    String whyDropped(Progress learner, long unheard, long end, long now) {
         Round round = round(learner, end, now);
-        long patience = PATIENCE_TIMEOUTS * timeout;
+        long limit = STALL_TIMEOUTS * timeout;
         long silence = Math.min(now - round.metAt, unheard);
-        if (silence >= patience) {
+        if (silence >= limit) {
             return String.format(
                     Locale.ROOT,
-                    "%s has not answered for %.1f s, and holds the log up to %,d of %,d; see that it runs with this"
-                            + " group and can be reached, then order again.",
+                    "%s has not answered for %.1f s, and holds the log up to index %,d of %,d. Check that it is"
+                            + " reachable and has started this group, then retry.",
                     learner.peer(),
                     silence / 1e9,
                     learner.match(),
                     end);
         }
         long stillness = Math.min(now - round.metAt, now - learner.movedAt());
-        if (!round.caughtUp && stillness >= patience * (learner.pulls() ? INSTALL_FACTOR : 1)) {
+        if (!round.caughtUp && stillness >= limit * (learner.pulls() ? INSTALL_FACTOR : 1)) {
             return String.format(
                     Locale.ROOT,
-                    "%s answers, but has come no further than %,d of %,d for %.1f s; look at its log for the reason,"
-                            + " then order again.",
+                    "%s answers, but has been stuck at index %,d of %,d for %.1f s. Check its log output for the"
+                            + " reason, then retry.",
                     learner.peer(),
                     learner.match(),
                     end,
@@ -94,21 +94,21 @@ final class LearnerCatchUp {
                 : String.format(
                         Locale.ROOT,
                         "%s has not caught up in %,d rounds and is still %,d entries behind: the log grows faster"
-                                + " than it can follow; order again when there is less load, or give it a faster disk.",
+                                + " than it can follow. Retry under less load, or give it a faster disk.",
                         learner.peer(),
                         ROUNDS_MAX,
                         end - learner.match());
     }
 
-    /** How far it is, for the operator. */
+    /** Describes the learner's progress for the operator. */
     String how(Progress learner, long end) {
         Round round = rounds.get(learner.peer());
         String number = round == null ? "" : String.format(Locale.ROOT, " (round %,d)", round.number);
         return !learner.answered()
                 ? learner.peer() + " is invited and has not answered yet"
                 : learner.peer()
-                        + String.format(Locale.ROOT, " holds the log up to %,d of %,d", learner.match(), end)
-                        + (learner.pulls() && learner.match() == 0 ? " and pulls a snapshot" : number);
+                        + String.format(Locale.ROOT, " holds the log up to index %,d of %,d", learner.match(), end)
+                        + (learner.pulls() && learner.match() == 0 ? " and is downloading a snapshot" : number);
     }
 
     private Round round(Progress learner, long end, long now) {

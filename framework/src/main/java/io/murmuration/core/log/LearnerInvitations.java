@@ -4,7 +4,7 @@ import io.murmuration.core.model.Peer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Mutable through its Log. Learners who have not said a word since they are fed may not know that they belong here. */
+/** Invites the learners that have not replied yet, because they may not know that they were added. Not thread-safe. */
 final class LearnerInvitations {
     private final LogState state;
     private final Replication replication;

@@ -3,19 +3,17 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.Deadline;
 
 /**
- * What this log gives back when the memory of its node is scarce, so that many groups do not fill it although each
- * keeps to its own bounds; mutable. Nothing is given up that is not in a snapshot.
+ * Shrinks this log when the node is short of memory, because many groups can exhaust it although each stays within its
+ * own limit. Drops only entries that a snapshot includes. Not thread-safe.
  */
 final class LogMemoryPolicy {
-    /** A log that is refused so much or less could not take a single message. */
+    /** The minimum limit. A log with less could not accept a single message. */
     private static final long LEAST = 1 << 20;
-    /** The part of a share that is kept as objects, too, and that one array may hold. */
+    /** The share divided by this limits the entries cached as objects, and the size of one array. */
     private static final int PARTS = 16;
 
     private final LogState state;
-    /**
-     * The newest snapshot when one was asked for last, and when it makes sense to ask again although it is still that.
-     */
+    /** The newest snapshot's index at the last request, and when to repeat the request if there is no newer one. */
     private long askedBehind = -1;
 
     private long askAt;
@@ -25,13 +23,13 @@ final class LogMemoryPolicy {
     }
 
     /**
-     * Says how much this log may take. From half of that on it is forgotten as far as a snapshot includes it, and one
-     * is asked for if that does not do: a leader that refuses what exceeds the share must have come there because no
-     * snapshot was taken in time, and not because nothing was given back.
+     * Sets this log's share of the node's memory. Above half of the share, it compacts the log as far as the snapshot
+     * allows, and requests a new snapshot if that is not enough. A leader therefore reaches its share only if no
+     * snapshot was taken in time.
      *
-     * @param share in bytes as {@link LogTail#bytes} counts; {@link Long#MAX_VALUE} if the settings alone count
-     * @param strict whether a leader is to refuse what would exceed the share
-     * @param pin what lies behind this index is needed
+     * @param share in bytes as {@link LogTail#bytes} counts; {@link Long#MAX_VALUE} if only the settings apply
+     * @param strict whether a leader refuses proposals that would exceed the share
+     * @param pin the index after which entries must be kept
      * @param now the monotonic clock
      */
     void share(long share, boolean strict, long pin, long now) {

@@ -6,15 +6,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What a Log must know of its group's settings.
+ * The settings of one group's Log.
  *
- * @param electionTimeout T: a batch unanswered for T/2 puts a follower back to probing, a silent one is probed each
+ * @param electionTimeout T; a follower is probed again if a batch is unanswered for T/2, and probes are repeated every
  *     T/10
  * @param logBytesMax proposals are refused when the log in memory would grow beyond it
- * @param tailBytesMax so much of the log in front of the last snapshot is kept for slow followers
- * @param replaceLost whether a voter whose disk was lost is replaced without an order
- * @param knows whether this version can decode a command; a leader appends no other
- * @param types the types that it knows, as other versions are told; none if it does not say
+ * @param tailBytesMax how much of the log before the last snapshot is kept for slow followers
+ * @param replaceLost whether a voter whose disk was lost is replaced automatically
+ * @param knows whether this version can decode a command; a leader appends no others
+ * @param types the types that this version announces to the leader; empty if it announces none
  * @param capabilities the feature level that this node allows, and the parts of its types
  */
 public record LogSettings(
@@ -26,14 +26,15 @@ public record LogSettings(
         Set<String> types,
         Capabilities capabilities) {
     private static final long RECENT_BYTES_MAX = 1 << 20;
-    /** So many letters fit into a message; a version with more to say says nothing. */
+    /** The maximum total length of the announced names. A version with more announces none. */
     private static final int TYPES_LETTERS_MAX = 1 << 16;
 
-    /** Checks that they are positive. */
+    /** Validates the timeout and the limits. */
     public LogSettings {
         if (electionTimeout.isNegative() || electionTimeout.isZero() || logBytesMax <= 0 || tailBytesMax < 0) {
             throw new IllegalArgumentException(
-                    "Election time-out and log bound must be positive, and the tail not negative, but they are "
+                    "The election timeout and log size limit must be positive and the tail size must not be negative,"
+                            + " but they are "
                             + electionTimeout + ", " + logBytesMax + " and " + tailBytesMax + ".");
         }
         types = fitsIntoMessage(types) ? Set.copyOf(types) : Set.of();
@@ -43,9 +44,9 @@ public record LogSettings(
      * Settings of a Log that activates no feature level.
      *
      * @param electionTimeout T
-     * @param logBytesMax the bound of the log in memory
+     * @param logBytesMax the size limit of the log in memory
      * @param tailBytesMax the tail for slow followers
-     * @param replaceLost whether a lost disk is replaced without an order
+     * @param replaceLost whether a lost disk is replaced automatically
      * @param knows whether this version can decode a command
      * @param types the types that it knows
      */
@@ -60,29 +61,29 @@ public record LogSettings(
     }
 
     /**
-     * Settings of a Log that takes commands of all types.
+     * Settings of a Log that accepts commands of all types.
      *
      * @param electionTimeout T
-     * @param logBytesMax the bound of the log in memory
+     * @param logBytesMax the size limit of the log in memory
      * @param tailBytesMax the tail for slow followers
-     * @param replaceLost whether a lost disk is replaced without an order
+     * @param replaceLost whether a lost disk is replaced automatically
      */
     public LogSettings(Duration electionTimeout, long logBytesMax, long tailBytesMax, boolean replaceLost) {
         this(electionTimeout, logBytesMax, tailBytesMax, replaceLost, command -> true, Set.of());
     }
 
     /**
-     * Settings with which a lost disk is replaced only when that is ordered.
+     * Settings of a Log that replaces a lost disk only on request.
      *
      * @param electionTimeout T
-     * @param logBytesMax the bound of the log in memory
+     * @param logBytesMax the size limit of the log in memory
      * @param tailBytesMax the tail for slow followers
      */
     public LogSettings(Duration electionTimeout, long logBytesMax, long tailBytesMax) {
         this(electionTimeout, logBytesMax, tailBytesMax, false);
     }
 
-    /** How much of the end of the log is kept as objects, too: a 64th of the tail, and no more than 1 MiB. */
+    /** How much of the end of the log is also cached as objects: 1/64 of the tail, at most 1 MiB. */
     long recentBytes() {
         return Math.min(RECENT_BYTES_MAX, tailBytesMax / 64);
     }

@@ -14,9 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable, on the hot path. What follower and leader of one replica share: the log, how far it is durable and
- * committed, the members in force, and the effects that the current message has had so far. Every change of the log
- * goes through here.
+ * Holds the state that a replica's follower and leader roles share: the log, its durable and commit indexes, the
+ * configuration, and the effects of the current message. Every change to the log goes through this class. On the hot
+ * path. Not thread-safe.
  */
 final class LogState {
     private final Peer self;
@@ -36,7 +36,7 @@ final class LogState {
     private boolean leading;
     private boolean mayStand;
     private boolean wasMember;
-    private int ways;
+    private int redirectPosition;
     private long bytesMax;
 
     LogState(Peer self, LogSettings settings, Recovered recovered) {
@@ -71,7 +71,7 @@ final class LogState {
         return announcement;
     }
 
-    /** What a leader lets the log grow to: what the settings say, or less while the node's memory is full. */
+    /** The leader's log size limit: the configured one, or less while the node is short of memory. */
     long bytesMax() {
         return bytesMax;
     }
@@ -116,7 +116,7 @@ final class LogState {
         }
     }
 
-    /** The members at index 0, also when the log no longer begins there. */
+    /** The initial members, even after index 0 has been compacted. */
     Members founded() {
         return founded;
     }
@@ -129,44 +129,45 @@ final class LogState {
         return members.inForce();
     }
 
-    /** The index of the entry that set the members in force, or of the base. */
+    /** The index of the current configuration's entry, or of the base. */
     long membersIndex() {
         return members.latest().index();
     }
 
     /**
-     * The members that are surely committed. Others are set only once those before them are (the bug of 2015), so these
-     * are the ones before the last in the log, also where a restart has made this node forget how far it is committed.
+     * The latest configuration that is known to be committed. A configuration is appended only after its predecessor is
+     * committed (the Raft membership bug of 2015). The one before the last therefore qualifies, even if a restart has
+     * reset the commit index.
      */
     Members decidedMembers() {
         return members.at(Math.max(commit, members.latest().index() - 1));
     }
 
     /**
-     * Whether this node may stand for election. A voter may; and so may one whom the members in force have removed,
-     * until their entry is committed as far as is known here: it may be the only one left that holds them and can win.
+     * Whether this node may campaign. A voter may. So may a removed voter until it knows that its removal is committed,
+     * because it may be the only node that holds that entry and can win.
      */
     boolean mayStand() {
         return mayStand;
     }
 
-    /** Whether any members of this log have named this node. */
+    /** Whether any configuration in this log has contained this node. */
     boolean wasMember() {
         return wasMember;
     }
 
     /**
-     * Where somebody may ask on whom this node cannot help, since it belongs to the group no more: one voter after the
-     * other. Who was removed earlier still may know only of those who were removed later.
+     * The node to redirect a client to if this node is not a member; otherwise null. It rotates through the last known
+     * voters, because some of them may have been removed since.
      */
     @Nullable
-    String wayIn() {
+    String redirectTarget() {
         List<Peer> voters = members().voters();
         if (voters.isEmpty() || members().contains(self)) {
             return null;
         }
-        ways = (ways + 1) % voters.size();
-        return voters.get(ways).node();
+        redirectPosition = (redirectPosition + 1) % voters.size();
+        return voters.get(redirectPosition).node();
     }
 
     long commit() {
@@ -178,7 +179,7 @@ final class LogState {
         leading = now;
     }
 
-    /** Says how far the log is, and that it is alive. */
+    /** Reports the Log's position to Election, as a sign of health. */
     void pulse() {
         emit(new Effect.LogPulse(tail.last(), commit, durability.durable(), durability.answered()));
     }
@@ -187,7 +188,7 @@ final class LogState {
         effects.add(effect);
     }
 
-    /** What the current message has had for effects, to be done in this order. */
+    /** Removes and returns the effects of the current message, in order. */
     List<Effect> takeEffects() {
         if (effects.isEmpty()) {
             return List.of();
@@ -211,8 +212,8 @@ final class LogState {
     void replace(List<Entry> entries, long now) {
         long from = entries.get(0).index();
         if (from <= commit) {
-            throw new InvariantViolation(
-                    "Nothing at or below the commit index " + commit + " is ever removed, but " + from + " was to be.");
+            throw new InvariantViolation("Nothing at or below the commit index " + commit
+                    + " may be removed, but a truncation starts" + " at " + from + ".");
         }
         tail.truncate(from);
         ConfigurationHistory.Since before = members.latest();
@@ -221,16 +222,16 @@ final class LogState {
         append(entries, now);
     }
 
-    /** Forgets the entries up to here, which are committed and in a durable snapshot. */
+    /** Drops the entries up to this index, which are committed and in a durable snapshot. */
     void dropTo(long index) {
         tail.dropTo(index);
         members.dropTo(index);
     }
 
     /**
-     * A snapshot stands for everything up to its last entry, which is committed; so are its predecessors.
+     * Replaces the log up to the snapshot's last entry, which becomes the commit index.
      *
-     * @return the sequence of the write that says so
+     * @return the sequence number of the write that records the installation
      */
     long install(EntryId last, Members at, @Nullable EntryId kept, long now) {
         long sequence = durability.install(last.index(), kept == null ? commit : kept.index(), now);
@@ -248,11 +249,11 @@ final class LogState {
         return sequence;
     }
 
-    /** Raises the commit index and feeds the Machine. */
+    /** Raises the commit index and passes the entries to the Machine. */
     void commitTo(long index) {
         if (index < commit || index > tail.lastIndex()) {
-            throw new InvariantViolation(
-                    "Commit " + index + " is below " + commit + " or behind the end " + tail.last() + " of the log.");
+            throw new InvariantViolation("Commit index " + index + " is below " + commit + " or after the end "
+                    + tail.last() + " of the" + " log.");
         }
         ConfigurationHistory.Since latest = members.latest();
         boolean settles = latest.index() > commit;
@@ -268,7 +269,7 @@ final class LogState {
             return;
         }
         if (index < tail.base().index() || index > tail.lastIndex()) {
-            throw new InvariantViolation("The Machine starts at " + index + ", but the log holds what follows "
+            throw new InvariantViolation("The Machine starts at " + index + ", but the log holds the entries after "
                     + tail.base() + ", up to " + tail.last() + ".");
         }
         applyWindow.machineReady(index);
@@ -281,7 +282,7 @@ final class LogState {
         feedMachine();
     }
 
-    /** Up to where the Machine is known to need no entry any more. */
+    /** The last index that the Machine no longer needs. */
     long applied() {
         return applyWindow.applied();
     }

@@ -8,15 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable, on the hot path. The entries behind the base, in memory: the last ones as they are, all of them packed. What
- * concerns the last ones costs O(1) or O(terms) but for a truncation, an entry further back O(log entries) and a copy.
- * Indices have no gap and terms never fall (§5.3).
+ * Holds the entries after the base in memory. All are packed into arrays, and the most recent are also cached as
+ * objects. Operations on recent entries cost O(1) or O(terms), except truncation. An older entry costs O(log entries)
+ * and a copy. Indexes have no gaps and terms never decrease (§5.3). On the hot path. Not thread-safe.
  */
 final class LogTail {
     private long recentBytesEnough;
     private EntryId base;
     private final PackedEntries packed;
-    /** The last entries, up to twice as many as are enough: they leave many at a time. */
+    /** The cached entries. The cache grows to twice its target size, so that entries are evicted in bulk. */
     private final ArrayList<Entry> recent = new ArrayList<>();
 
     private long recentBytes;
@@ -24,16 +24,15 @@ final class LogTail {
     private final ArrayList<EntryId> starts = new ArrayList<>();
 
     private EntryId last;
-    /** The slice handed out last: followers that keep pace with each other are sent the same list. */
+    /** The last slice returned, so that followers at the same position share one list. */
     private List<Entry> cached = List.of();
 
     /**
-     * A log as it was read.
+     * Creates the tail from recovered entries.
      *
-     * @param base the last entry before it
-     * @param recovered its entries
-     * @param recentBytes how much of its end is kept as it is: what followers and the Machine are sent while they keep
-     *     pace
+     * @param base the last entry before them
+     * @param recovered the entries
+     * @param recentBytes the cache size, which should cover what followers and the Machine need while they keep up
      */
     LogTail(EntryId base, List<Entry> recovered, long recentBytes) {
         this.recentBytesEnough = recentBytes;
@@ -62,7 +61,7 @@ final class LogTail {
         return packed.bytes();
     }
 
-    /** The same, with what is kept to be written again. */
+    /** The same, plus the arrays kept for reuse. */
     long memoryBytes() {
         return packed.bytes() + packed.spareBytes();
     }
@@ -89,7 +88,7 @@ final class LogTail {
         return startBefore(index).term();
     }
 
-    /** The first entry of the tail that has the term of the entry at this index (which lies behind the base). */
+    /** The tail's first entry with the same term as the entry at this index, which must be after the base. */
     EntryId firstOfTermAt(long index) {
         return startBefore(index);
     }
@@ -97,7 +96,7 @@ final class LogTail {
     private EntryId startBefore(long index) {
         if (index <= base.index() || index > last.index()) {
             throw new IndexOutOfBoundsException(
-                    index + " is out of bounds: the log has entries behind " + base + " up to " + last + ".");
+                    index + " is out of bounds: the log has entries after " + base + " up to " + last + ".");
         }
         int at = starts.size() - 1;
         while (starts.get(at).index() > index) {
@@ -123,8 +122,8 @@ final class LogTail {
     void append(List<Entry> added) {
         for (Entry entry : added) {
             if (entry.index() != last.index() + 1 || entry.term() < last.term()) {
-                throw new InvariantViolation("The log has no gap and its terms never fall, but " + entry.id()
-                        + " was to be appended behind " + last + ".");
+                throw new InvariantViolation("The log must have no gaps or decreasing terms, so " + entry.id()
+                        + " cannot be appended after " + last + ".");
             }
             if (starts.isEmpty() || entry.term() != last.term()) {
                 starts.add(entry.id());
@@ -140,7 +139,7 @@ final class LogTail {
         cached = added;
     }
 
-    /** From now on so much of its end is kept as it is, and packed into arrays of at most so much. */
+    /** Sets the cache size and the maximum size of an array. */
     void keepRecent(long enough, long chunkBytes) {
         packed.chunkBytesMax(chunkBytes);
         recentBytesEnough = enough;
@@ -150,12 +149,12 @@ final class LogTail {
     }
 
     /**
-     * The Machine has applied up to here, and a majority has been sent that much. As objects these entries would only
-     * be copied by the next collection of garbage, for which the node stands still.
+     * Evicts applied entries from the cache. A majority already has them, and as objects they would only lengthen the
+     * next GC pause.
      */
     void applied(long index) {
         long gone = recent.size() - Math.max(0, last.index() - index);
-        // What stays is moved: only when no less leaves.
+        // Eviction shifts the remaining entries, so evict only if at least half of the cache goes.
         if (gone >= recent.size() - gone) {
             forgetRecent(0, (int) gone);
         }
@@ -182,12 +181,12 @@ final class LogTail {
         cached = List.of();
     }
 
-    /** Whether the log holds exactly this entry, or ends its prefix with it. */
+    /** Whether the log contains this entry, or has it as its base. */
     boolean holds(EntryId id) {
         return id.index() >= base.index() && id.index() <= last.index() && term(id.index()) == id.term();
     }
 
-    /** Forgets the entries up to this index, the new base. */
+    /** Drops the entries up to this index, which becomes the base. */
     void dropTo(long index) {
         EntryId next = id(index);
         forgetRecent(0, Math.max(0, position(index + 1)));
@@ -201,7 +200,7 @@ final class LogTail {
         cached = List.of();
     }
 
-    /** A snapshot stands for everything: the log is empty behind it. */
+    /** Drops all entries and makes the snapshot's last entry the base. */
     void restart(EntryId snapshot) {
         recent.clear();
         recentBytes = 0;
@@ -212,7 +211,7 @@ final class LogTail {
         cached = List.of();
     }
 
-    /** The least index, at least the base, behind which no more than these bytes lie up to {@code end}. */
+    /** The lowest index, at least the base, after which the entries up to {@code end} fit into {@code bytesMax}. */
     long indexBefore(long end, long bytesMax) {
         return packed.firstWithin(base.index(), end, bytesMax) - 1;
     }
@@ -254,7 +253,7 @@ final class LogTail {
         recent.subList(from, until).clear();
     }
 
-    /** Where an entry is among the recent ones; negative for one of long ago. */
+    /** An entry's position in the cache; negative if it is not cached. */
     private int position(long index) {
         return Math.toIntExact(index - (last.index() - recent.size()) - 1);
     }

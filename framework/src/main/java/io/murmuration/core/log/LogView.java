@@ -10,18 +10,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link ReplicatedLog} knows at one moment.
+ * A point-in-time view of a {@link ReplicatedLog}.
  *
  * @param last the last entry
  * @param durable the last index that is durable here
  * @param commit the commit index
  * @param snapshot the last index that the newest snapshot includes, or 0
- * @param room how much there is, and how much there may be
+ * @param room its memory use and limit
  * @param oldestWrite how long the oldest unfinished write has waited for the disk, in nanoseconds; 0 if there is none
- * @param members the members in force
- * @param outside why this node is no member, or null if it is one
- * @param apart why this member does not count in this term, or not yet; or null
- * @param leading what it knows as a leader, or null if it does not lead
+ * @param members the current configuration
+ * @param outside why this node is not a member, or null if it is one
+ * @param apart why this member does not count toward the quorum or has not caught up yet; otherwise null
+ * @param leading the leader's view, or null if this node is not the leader
  */
 public record LogView(
         EntryId last,
@@ -35,22 +35,22 @@ public record LogView(
         @Nullable String apart,
         @Nullable Leading leading) {
     /**
-     * How much there is in memory.
+     * The log's memory use.
      *
      * @param bytes the size of the log
-     * @param queued the size of what waits to be appended
-     * @param bytesMax {@code murmuration.log-bytes-max}, or this log's share of the node's memory while that is full
-     * @param shared whether it is the latter
+     * @param queued the size of the queued proposals
+     * @param bytesMax {@code murmuration.log-bytes-max}, or this log's share while the node is short of memory
+     * @param shared whether the limit is that share
      */
     public record Room(long bytes, long queued, long bytesMax, boolean shared) {}
 
     /**
-     * What only a leader knows.
+     * The part of the view that only a leader has.
      *
-     * @param waits the first entry that a majority must hold for anything more to be committed; null if none waits
-     * @param change what is being changed about the members and waits for, or null
-     * @param handOver how far a hand-over of leadership is, or null
-     * @param refused how long ago something was refused for lack of room, in nanoseconds; negative for never
+     * @param waits the first entry that must reach a majority for the commit index to advance, or null
+     * @param change the membership change in progress and what it waits for, or null
+     * @param handOver the progress of a leadership transfer, or null
+     * @param refused the time since the last overload refusal, in nanoseconds; negative if there was none
      * @param followers the other members
      * @param holdingBack the members that do not allow the next feature level, or have not announced it
      * @param settingsDiffer the members whose timing settings differ from the leader's
@@ -72,7 +72,7 @@ public record LogView(
         }
     }
 
-    /** {@return how far each other member is known to match, by node; empty unless this Log leads} */
+    /** {@return the match index of each other member, by node; empty unless this Log leads} */
     public Map<String, Long> matched() {
         Map<String, Long> matched = new TreeMap<>();
         if (leading != null) {
@@ -81,7 +81,7 @@ public record LogView(
         return matched;
     }
 
-    /** {@return what is being changed about the members, or null} */
+    /** {@return a description of the membership change in progress, or null} */
     public @Nullable String change() {
         return leading == null ? null : leading.change();
     }

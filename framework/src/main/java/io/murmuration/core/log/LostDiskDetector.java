@@ -6,15 +6,15 @@ import io.murmuration.core.model.Peer;
 import java.util.Optional;
 
 /**
- * Mutable. Which lost disks a leader replaces without an order ({@code murmuration.replace-lost = automatic}): a voter
- * was silent for long, and another incarnation answers under its name.
+ * Finds the lost disks that a leader replaces with {@code murmuration.replace-lost = automatic}: a voter has been
+ * silent for a long time, and another incarnation answers under its name. Not thread-safe.
  */
 final class LostDiskDetector {
-    /** How long a voter is silent, in election time-outs, until another incarnation may take its place by itself. */
+    /** How long a voter must be silent before it can be replaced, in T. */
     static final long LOST_TIMEOUTS = 10;
-    /** So many election time-outs pass between two replacements that nobody ordered. */
+    /** The minimum interval between automatic replacements, in T. */
     static final long REPLACE_TIMEOUTS = 20;
-    /** Silent voters are asked who they are each so many election time-outs. */
+    /** The interval at which silent voters are asked for their incarnation, in T. */
     static final long LOOK_TIMEOUTS = 2;
 
     private final LogState state;
@@ -27,12 +27,12 @@ final class LostDiskDetector {
         this.replaceAt = now;
     }
 
-    /** Whether they are replaced at all. */
+    /** Whether automatic replacement is enabled. */
     boolean replaced() {
         return state.settings().replaceLost();
     }
 
-    /** Whether this is a voter's node in a new life of its disk, and the old one has been silent for long. */
+    /** Whether this peer is a new incarnation of a long-silent voter, and may replace it now. */
     boolean succeeds(Peer peer, long now) {
         Members members = state.members();
         return mayBegin(now)
@@ -40,7 +40,7 @@ final class LostDiskDetector {
                 && members.voters().stream().anyMatch(old -> old.node().equals(peer.node()) && lost(old, now));
     }
 
-    /** Whom an earlier leader has let in for a disk that is lost still: nobody who ordered it would ask again. */
+    /** A learner that an earlier leader added to replace a disk that is still lost. No client would resume that. */
     Optional<Peer> begun(long now) {
         Members members = state.members();
         return members.learners().stream()
@@ -50,12 +50,12 @@ final class LostDiskDetector {
                 .findFirst();
     }
 
-    /** One is being replaced. */
+    /** Records the start of a replacement. */
     void begin(long now) {
         replaceAt = now + REPLACE_TIMEOUTS * state.settings().timeoutNanos();
     }
 
-    /** Asks who answers under the names of silent voters. */
+    /** Asks the nodes of silent voters for their incarnation. */
     void look(long now) {
         if (replaced()) {
             state.members().voters().stream()

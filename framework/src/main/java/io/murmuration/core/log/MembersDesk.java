@@ -9,14 +9,14 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Mutable through its Log. Who belongs to the group as this Log knows, and what its leader changes about that (§6). */
+/** Gives access to a Log's configuration and membership changes (§6). Not thread-safe. */
 public final class MembersDesk {
     private final LogState state;
     private final Supplier<@Nullable Leader> leader;
 
     private boolean fed;
 
-    /** The leader that has said that this node is not a member, until one feeds it again. */
+    /** The leader that reported this node as a non-member; null once a leader replicates to it again. */
     private @Nullable String removedSays;
 
     MembersDesk(LogState state, Supplier<@Nullable Leader> leader) {
@@ -25,7 +25,7 @@ public final class MembersDesk {
     }
 
     /**
-     * The members in force.
+     * Returns the current configuration.
      *
      * @return the latest in the log, committed or not
      */
@@ -34,11 +34,11 @@ public final class MembersDesk {
     }
 
     /**
-     * A node has said who it is in this life of its disk: asked by {@link Effect.Identify}, or by itself.
+     * Handles a node's report of its incarnation, unsolicited or in reply to {@link Effect.Identify}.
      *
-     * @param peer the node; its incarnation is durable there
+     * @param peer the node and its durable incarnation
      * @param at the clocks
-     * @return what is to be done, in this order
+     * @return the effects to perform
      */
     public List<Effect> met(Peer peer, Moment at) {
         Leader leading = leader.get();
@@ -49,9 +49,9 @@ public final class MembersDesk {
     }
 
     /**
-     * A node has said that it belongs to another group of this name, so it is not the one that is waited for.
+     * Records that a node belongs to another group of this name, and so cannot join this one.
      *
-     * @param node its name
+     * @param node the node's name
      * @param group the other group
      */
     public void strays(String node, UUID group) {
@@ -62,9 +62,9 @@ public final class MembersDesk {
     }
 
     /**
-     * What this leader is changing about the members.
+     * Describes the membership change in progress.
      *
-     * @return what it waits for, as a sentence; null if nothing is changed, or this node does not lead
+     * @return what it waits for, as a sentence; null if there is no change or this node is not the leader
      */
     public @Nullable String change() {
         Leader leading = leader.get();
@@ -72,9 +72,9 @@ public final class MembersDesk {
     }
 
     /**
-     * Why this node has no part in the group.
+     * Explains why this node is not a member.
      *
-     * @return a sentence if the members name it no more, or not yet, and that is committed as far as is known here
+     * @return a sentence if the committed configuration lacks this node or a leader has reported that; otherwise null
      */
     public @Nullable String whyOutside() {
         long index = state.membersIndex();
@@ -83,7 +83,7 @@ public final class MembersDesk {
         }
         boolean compacted = state.tail().base().index() > 0;
         if (!state.wasMember() && (removedSays != null || (compacted && !fed))) {
-            // The entry that named this node may have been compacted, or may be yet to come.
+            // The entry that added this node may have been compacted, or may be yet to come.
             return removedSays != null
                     ? removed(removedSays)
                     : "This node was removed from the group, or its addition is unfinished; stop it, or add it again.";
@@ -93,16 +93,16 @@ public final class MembersDesk {
                         Locale.ROOT,
                         "This node was removed from the group at index %,d; stop it, or add it again.",
                         index)
-                : "This node is no member of the group yet; it waits to be added.";
+                : "This node is not a member of the group yet; it is waiting to be added.";
     }
 
     /**
-     * A node that is not known as a member has spoken. A leader answers with the members.
+     * Handles a message from a node that is not a known member. A leader answers with the members.
      *
      * @param peer the node
      * @param group this group's id
      * @param now the monotonic clock
-     * @return what to do
+     * @return the effects to perform
      */
     public List<Effect> describe(Peer peer, UUID group, long now) {
         Leader leading = leader.get();
@@ -113,11 +113,11 @@ public final class MembersDesk {
     }
 
     /**
-     * A leader of this group does not count this node as a member.
+     * Handles a leader's report that this node is not a member.
      *
      * @param from that leader
      * @param message what it has committed
-     * @return what to do
+     * @return the effects to perform
      * @throws io.murmuration.core.model.ForkDetected if that contradicts what is committed here
      */
     public List<Effect> described(Peer from, FoundingRpc.Leads message) {
@@ -135,11 +135,11 @@ public final class MembersDesk {
     }
 
     /**
-     * A member reports the deletion of the group. If another entry is committed at that index here, the member was
-     * restored from a copy, and has deleted only its own branch.
+     * Handles a member's report that the group is deleted. If another entry is committed at that index here, the member
+     * was restored from a copy, and has deleted only its own branch.
      *
      * @param index the index of the deletion
-     * @return what to do
+     * @return the effects to perform
      */
     public List<Effect> deletedAt(long index) {
         if (index > state.commit()) {
@@ -148,7 +148,7 @@ public final class MembersDesk {
         return state.takeEffects();
     }
 
-    /** A leader sends entries here. */
+    /** Records that a leader replicates to this node. */
     void leaderHeard() {
         fed = true;
         removedSays = null;

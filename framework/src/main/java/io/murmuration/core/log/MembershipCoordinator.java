@@ -17,20 +17,21 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. How one leader changes the members, by joint consensus (§6, thesis 4.3): one change at a time, at most one
- * entry about members uncommitted at a time, none before an entry of the own term is committed (the bug of 2015). Where
- * it stands is read from the log: a successor finishes what is joint, and a repeated order goes on from the rest.
+ * Drives one leader's membership changes by joint consensus (§6, thesis 4.3). One change runs at a time, at most one
+ * configuration entry is uncommitted, and none is appended before an entry of this term is committed (the Raft
+ * membership bug of 2015). Progress is read from the log: a new leader completes a joint configuration, and a repeated
+ * request resumes the other steps. Not thread-safe.
  *
- * <p>The way of a change: the incarnations of those who join are learned; they become learners; they catch up; joint
- * members; the final members; a leader whom these do not name stops leading once they are committed.
+ * <p>The leader asks the joining nodes for their incarnations, adds them as learners and waits until they catch up. It
+ * then commits the joint configuration and the final one, and steps down if it is no longer a voter.
  *
- * <p>What was ordered is settled by a committed entry that names the order, also if the members were so already: a
- * leader that is cut off settles nothing, and whoever leads later knows what is done.
+ * <p>A request is settled by a committed entry that lists its id, even if it changes nothing. An isolated leader
+ * therefore settles nothing, and later leaders know which requests are done.
  */
 final class MembershipCoordinator {
-    /** How long a node may not answer, in election time-outs, until an order that names it is declined. */
+    /** How long a joining node may be silent before the request is declined, in T. */
     static final long ANSWER_TIMEOUTS = 20;
-    /** So many election time-outs a leader that was removed hands over for; then it just ends. */
+    /** How long a removed leader tries to transfer leadership before it steps down, in T. */
     static final long LEAVE_TIMEOUTS = 2;
 
     private final LogState state;
@@ -42,12 +43,12 @@ final class MembershipCoordinator {
     private final AdminRequestDeduplicator deduplicator;
     private final LostDiskDetector lost;
     private final LearnerInvitations invitations;
-    /** Who waits for the change that is under way. */
+    /** The requests that wait for the current change. */
     private final AdminWaiters waiters;
-    /** Who wants this node to lead, and waits for the proof that it does. */
+    /** The requests to make this node the leader, which wait for a commit that proves it. */
     private final AdminWaiters here;
 
-    /** Appends an entry that sets members, and sends it. */
+    /** Appends and replicates a configuration entry. */
     interface Appender {
         void append(Members members, long now);
     }
@@ -59,10 +60,10 @@ final class MembershipCoordinator {
     private long tickAt;
 
     /**
-     * For one leadership.
+     * Creates the coordinator for one leadership.
      *
-     * @param deduplicator has admitted every order that comes here
-     * @param handOver lets somebody else lead, without an order
+     * @param deduplicator admits every request before it is passed here
+     * @param handOver starts a leadership transfer without an admin request
      * @param noOp the first entry of the term
      */
     MembershipCoordinator(
@@ -88,9 +89,9 @@ final class MembershipCoordinator {
         this.unfinished = isUnfinished();
     }
 
-    // ---- orders
+    // ---- admin requests
 
-    /** An operator orders something about members. */
+    /** Handles a membership request. */
     void order(String node, Control message, long now) {
         Ruling ruling = rule(node, message, now);
         if (ruling != null) {
@@ -98,7 +99,7 @@ final class MembershipCoordinator {
         }
     }
 
-    /** An operator orders that this node leads. That it does is known when it has committed an entry that says so. */
+    /** Handles a request to make this node the leader. It succeeds when an entry that lists it is committed. */
     void stay(String node, Control message, long now) {
         Ruling ruling = unready(message);
         if (ruling == null) {
@@ -111,26 +112,26 @@ final class MembershipCoordinator {
         }
     }
 
-    /** What is answered to an order that the members name: an earlier leader has settled it, or is about to. */
+    /** The reply to a request that the configuration already lists as settled; otherwise null. */
     @Nullable
     Ruling settled(Control message) {
         return state.members().orders().contains(message.which()) ? unready(message) : null;
     }
 
-    /** What is answered before anything else is looked at, or null. */
+    /** The reply if the leader has not committed in this term, or the request is already listed; otherwise null. */
     private @Nullable Ruling unready(Control message) {
         if (state.commit() < noOp) {
-            return new Underway("The leader waits for the first commit of this term.");
+            return new Underway("The leader is waiting for the first commit of this term.");
         }
         Members members = state.members();
         if (!members.orders().contains(message.which())) {
             return null;
         }
-        // It is done, whatever is being done by now: another change must not make it look undone.
+        // The request is done. A later change must not make it look undone.
         return members.joint() || pending() ? new Underway(how()) : new Settled(members.bare());
     }
 
-    /** The answer, or null if the change itself has answered already. */
+    /** Starts or joins a change. Returns the reply, or null if the change has already sent one. */
     private @Nullable Ruling rule(String node, Control message, long now) {
         Ruling unready = unready(message);
         if (unready != null) {
@@ -139,7 +140,9 @@ final class MembershipCoordinator {
         PendingMembershipChange current = run;
         if (current == null && (pending() || unfinished)) {
             return new Underway(
-                    left ? "The leader was removed and hands over." : "Another change is finished first. " + how());
+                    left
+                            ? "The leader was removed and is transferring leadership."
+                            : "Another change must finish" + " first. " + how());
         }
         TargetConfiguration goal =
                 TargetConfiguration.of(message.order(), current == null ? state.members() : current.origin);
@@ -160,7 +163,7 @@ final class MembershipCoordinator {
         return run == null ? null : new Underway(how());
     }
 
-    /** One change at a time; but who is joining, and does not vote yet, can be removed at any time. */
+    /** Declines a second change, unless it removes a joining node that does not vote yet and so cancels the first. */
     private Ruling another(PendingMembershipChange current, Order order, TargetConfiguration goal, long now) {
         boolean decided = current.isDecided(state.members());
         if (decided || !current.goal.isUndoneBy(order)) {
@@ -170,7 +173,7 @@ final class MembershipCoordinator {
             current.withdraw(goal);
             step(now);
         }
-        return new Underway("The order to " + current.goal.what() + " is withdrawn first.");
+        return new Underway("The request to " + current.goal.what() + " is being canceled first.");
     }
 
     private void begin(TargetConfiguration goal, long now) {
@@ -178,22 +181,23 @@ final class MembershipCoordinator {
         tick(now);
     }
 
-    /** A node has said who it is. */
+    /** Handles a node's report of its incarnation. */
     void met(Peer peer, long now) {
         PendingMembershipChange current = run;
         if (current != null && current.goal.joining().contains(peer.node())) {
-            // Whoever answered first is the one, until this change has ended: it may be a learner by now.
+            // Keep the first incarnation that answered until the change ends: it may already be a learner.
             current.met.putIfAbsent(peer.node(), peer);
             step(now);
         } else if (current == null && free() && lost.succeeds(peer, now)) {
             replace(peer, now);
-            state.emit(new Effect.Warn("The disk of " + peer.node() + " was lost, and its place is given to " + peer
+            state.emit(new Effect.Warn("The disk of " + peer.node() + " was lost, and the node is being replaced"
+                    + " by " + peer
                     + " (murmuration.replace-lost = automatic)."));
             tick(now);
         }
     }
 
-    /** A node has said that it belongs to another group of this name. */
+    /** Records that a node belongs to another group of this name. */
     void strays(String node, UUID group) {
         if (run != null) {
             run.strays.put(node, group);
@@ -205,9 +209,9 @@ final class MembershipCoordinator {
         run = PendingMembershipChange.replacing(successor, state.members(), timeout(), now);
     }
 
-    // ---- the way
+    // ---- steps of a change
 
-    /** Goes on as far as it can: something was committed, or a learner has come closer. */
+    /** Advances the change after a commit or a learner's progress. */
     void step(long now) {
         boolean idle = run == null && !unfinished && here.orders().isEmpty();
         if (idle || state.commit() < noOp || pending()) {
@@ -254,13 +258,13 @@ final class MembershipCoordinator {
         }
     }
 
-    /** Whether the newcomers have caught up, and enough of all who are to vote are there. */
+    /** Whether the new nodes have caught up and a majority of the new voters is responsive. */
     private boolean mayDecide(PendingMembershipChange current, Members target, List<Peer> newcomers, long now) {
         return current.caughtUp(newcomers, replication, state.tail().lastIndex(), now)
                 && current.canDecide(target, state.self(), replication, now);
     }
 
-    /** It is as was ordered. Whoever joined in late is named by one more entry. */
+    /** Finishes a change that has reached its target. Requests that joined late need one more entry to list them. */
     private void settle(Members members, long now) {
         if (waiters.allIn(members)) {
             end(new Settled(members.bare()));
@@ -269,7 +273,7 @@ final class MembershipCoordinator {
         }
     }
 
-    /** What is left of a change that failed is taken back before its operator is told. */
+    /** Removes the learners of a failed change before it reports the failure. */
     private void giveUp(PendingMembershipChange current, Members members, String why, long now) {
         List<Peer> others = members.learners().stream()
                 .filter(peer -> !current.goal.joining().contains(peer.node()))
@@ -286,11 +290,11 @@ final class MembershipCoordinator {
         waiters.answerAll(ruling);
     }
 
-    /** In force from here on (§6); committed by the majorities of the new members, joint or not. */
+    /** Appends a configuration. It takes effect immediately (§6), so its own quorum commits it. */
     private void set(Members members, long now) {
         if (pending()) {
-            throw new InvariantViolation(
-                    "Members are set one at a time, but those at " + state.membersIndex() + " are not committed.");
+            throw new InvariantViolation("Only one configuration may be uncommitted, but the one at index "
+                    + state.membersIndex() + " is not committed yet.");
         }
         unfinished = true;
         appender.append(members.noting(here.orders()), now);
@@ -319,7 +323,7 @@ final class MembershipCoordinator {
         return run == null && free();
     }
 
-    /** Whether a change may begin by itself. */
+    /** Whether a change without an admin request may begin. */
     private boolean free() {
         return state.commit() >= noOp
                 && !pending()
@@ -327,12 +331,12 @@ final class MembershipCoordinator {
                 && !state.members().deleted();
     }
 
-    /** Whether the members in force are not committed yet. */
+    /** Whether the current configuration is uncommitted. */
     private boolean pending() {
         return state.membersIndex() > state.commit();
     }
 
-    // ---- time
+    // ---- timers
 
     void wake(long now) {
         if (Deadline.due(leaveAt, now)) {
@@ -375,7 +379,7 @@ final class MembershipCoordinator {
         List<String> missing = current.missing();
         if (current.failure == null && !missing.isEmpty()) {
             missing.forEach(name -> state.emit(new Effect.Identify(name)));
-            current.checkPatience(ANSWER_TIMEOUTS * timeout(), now);
+            current.checkTimeout(ANSWER_TIMEOUTS * timeout(), now);
         }
     }
 
@@ -383,11 +387,11 @@ final class MembershipCoordinator {
         return state.settings().timeoutNanos();
     }
 
-    // ---- words
+    // ---- status messages
 
-    /** What is being done and what it waits for, or null if nothing is. */
+    /** Describes the change in progress and what it waits for; null if there is none. */
     @Nullable
-    String words() {
+    String status() {
         PendingMembershipChange current = run;
         return current == null && !unfinished
                 ? null
@@ -400,7 +404,7 @@ final class MembershipCoordinator {
             return PendingMembershipChange.waits(state.members(), state.membersIndex());
         }
         if (current == null) {
-            return "The members do not name the leader, which hands over.";
+            return "The leader is no longer a voter and is transferring leadership.";
         }
         return current.how(replication, state.tail().lastIndex());
     }

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Mutable. Decides when the commit index and the lineage are stored. They share a write with entries, so that they cost
- * no fsync of their own; the commit index is written alone only after the log has been idle for T.
+ * Decides when the commit index and the lineage are stored. They share a write with entries, so that they cost no fsync
+ * of their own; the commit index is written alone only after the log has been idle for T. Not thread-safe.
  */
 final class MetadataWrites {
 
@@ -28,7 +28,7 @@ final class MetadataWrites {
         this.storedCommit = recovered.commit();
     }
 
-    /** The log has opened. */
+    /** Starts the timers when the log opens. */
     void start(long now) {
         if (idleAt == Deadline.NEVER) {
             idleAt = Deadline.after(now, timeout());

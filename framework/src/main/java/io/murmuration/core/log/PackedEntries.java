@@ -16,29 +16,27 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Mutable, on the hot path. Entries that follow each other, as bytes in a few large arrays: what a log keeps for
- * followers is hardly ever looked at, and as objects it would be copied by each collection of garbage. An entry that is
- * asked for is made anew. Arrays are written again when their entries have left: a log that keeps its length leaves no
- * garbage behind. Terms are the caller's to know.
+ * Stores consecutive entries as bytes in a few large arrays. Entries kept for followers are rarely read, and as objects
+ * every garbage collection would copy them. Each read creates a new entry. Arrays are reused after their entries are
+ * dropped, so a log of constant length creates no garbage. The caller tracks the terms. On the hot path. Not
+ * thread-safe.
  */
 final class PackedEntries {
-    /**
-     * The largest chunk, unless one entry is larger. With its header it fills a region of G1 where the heap is small.
-     */
+    /** The maximum chunk size, unless one entry is larger. With its header it fills a G1 region of a small heap. */
     static final int CHUNK_BYTES = (1 << 20) - 64;
-    /** The first chunk: a log that is short takes up little. Each other is twice as large as the one before. */
+    /** The size of the first chunk, so that a short log is small. Each new chunk doubles it. */
     private static final int SMALLEST_BYTES = 4 << 10;
-    /** A chunk of less is not worth being kept. */
+    /** The minimum size of a chunk that is kept for reuse. */
     private static final int SPARE_BYTES = 32 << 10;
     /** Time, session, serial, lowest, serializer, manifest. */
     private static final int HEADER_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES;
 
     /** In order; only the first may begin with entries that were dropped. */
     private final ArrayList<Chunk> chunks = new ArrayList<>();
-    /** What is no command, by index: there are few. */
+    /** The few entries that are not commands, by index. */
     private final NavigableMap<Long, Entry> others = new TreeMap<>();
 
-    /** To be written again. When entries leave no more of them stay than there are bytes of entries. */
+    /** Chunks kept for reuse. After each drop, their total size is at most that of the remaining entries. */
     private final ArrayDeque<Chunk> spares = new ArrayDeque<>();
 
     private long spareBytes;
@@ -47,18 +45,18 @@ final class PackedEntries {
     private int chunkBytes = SMALLEST_BYTES;
     private int chunkBytesMax = CHUNK_BYTES;
 
-    /** Entries of which the first will have this index. */
+    /** Creates an empty store whose first entry will have this index. */
     PackedEntries(long first) {
         next = first;
     }
 
-    /** Up to as many entries as fit into its array. */
+    /** One array and the entries in it. */
     private static final class Chunk {
         private final ByteBuffer content;
         private long first;
-        /** Whatever was put here and not truncated. */
+        /** The number of entries, including dropped ones. */
         private int count;
-        /** How many of them were dropped: the first ones. */
+        /** The number of entries dropped from the front. */
         private int dropped;
 
         /** Where each entry ends in the content. */
@@ -74,7 +72,7 @@ final class PackedEntries {
             this.content = ByteBuffer.allocate(bytes);
         }
 
-        /** Begins anew, with this entry. */
+        /** Clears the chunk for reuse, starting at this index. */
         void restart(long next) {
             content.clear();
             first = next;
@@ -160,17 +158,17 @@ final class PackedEntries {
         }
     }
 
-    /** The sum of {@link Entry#size} over all of them. */
+    /** The sum of {@link Entry#size} over all entries. */
     long bytes() {
         return bytes;
     }
 
-    /** What is taken beyond that by chunks that are to be written again. */
+    /** The additional size of the chunks kept for reuse. */
     long spareBytes() {
         return spareBytes;
     }
 
-    /** Adds an entry whose index is the next. */
+    /** Appends an entry, which must have the next index. */
     void add(Entry entry) {
         Payload.Proposed command = entry.payload() instanceof Payload.Proposed proposed ? proposed : null;
         int needed = command == null ? 0 : HEADER_BYTES + command.command().bytes().length;
@@ -187,9 +185,9 @@ final class PackedEntries {
     }
 
     /**
-     * One entry.
+     * Returns one entry.
      *
-     * @param id its index, which must be there, and its term
+     * @param id its index, which must be present, and its term
      */
     Entry get(EntryId id) {
         Chunk chunk = chunks.get(chunkOf(id.index()));
@@ -197,7 +195,8 @@ final class PackedEntries {
         if (chunk.end(place) > chunk.end(place - 1)) {
             return chunk.get(id, place);
         }
-        return Objects.requireNonNull(others.get(id.index()), "what has no bytes is kept as it is");
+        return Objects.requireNonNull(
+                others.get(id.index()), "an entry without packed bytes must be stored as an" + " object");
     }
 
     /** {@link Entry#size} of one entry. */
@@ -222,7 +221,7 @@ final class PackedEntries {
         next = Math.min(next, from);
     }
 
-    /** Forgets the entries up to this index, all of which are there. */
+    /** Drops the entries up to this index, which must be present. */
     void dropTo(long index) {
         int gone = 0;
         while (gone < chunks.size() && chunks.get(gone).last() <= index) {
@@ -243,7 +242,7 @@ final class PackedEntries {
         }
     }
 
-    /** Forgets all of them; the next one will have this index. */
+    /** Drops all entries. The next one will have this index. */
     void restart(long first) {
         chunks.clear();
         others.clear();
@@ -254,7 +253,7 @@ final class PackedEntries {
         chunkBytes = SMALLEST_BYTES;
     }
 
-    /** The least index, above {@code floor}, from which on no more than so many bytes lie up to {@code end}. */
+    /** The lowest index above {@code floor} from which the entries up to {@code end} fit into {@code bytesMax}. */
     long firstWithin(long floor, long end, long bytesMax) {
         long left = bytesMax;
         long index = end;
@@ -275,7 +274,7 @@ final class PackedEntries {
         return Math.max(index, floor) + 1;
     }
 
-    /** Chunks leave as a whole: where little is to be kept they are to be small. */
+    /** Limits the chunk size. Chunks are freed whole, so a log with little memory needs small ones. */
     void chunkBytesMax(long most) {
         chunkBytesMax = (int) Math.max(SMALLEST_BYTES, Math.min(CHUNK_BYTES, most));
         if (spares.removeIf(chunk -> chunk.capacity() > chunkBytesMax)) {
@@ -310,7 +309,7 @@ final class PackedEntries {
         return newest();
     }
 
-    /** The chunk in which an entry lies. Most often the newest: who asks for one of long ago is behind. */
+    /** Finds an entry's chunk. Checks the newest first, because older ones are read only for lagging readers. */
     private int chunkOf(long index) {
         if (chunks.isEmpty() || index < chunks.get(0).first + chunks.get(0).dropped || index >= next) {
             throw new IndexOutOfBoundsException(index + " is out of bounds: the entries end before " + next + ".");

@@ -14,9 +14,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Mutable. Which of the leader's types and type parts the other members lack, as far as they have announced: none,
- * except during an upgrade of the application. No replica skips a committed entry, so a member stops at a command that
- * it cannot decode.
+ * Tracks which of the leader's types and type parts the other members lack, according to their announcements. That
+ * happens only during an application upgrade. No replica skips a committed entry, so a member stops at a command that
+ * it cannot decode. Not thread-safe.
  */
 final class PeerTypeSupport {
 

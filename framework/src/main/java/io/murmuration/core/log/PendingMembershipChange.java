@@ -14,25 +14,25 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. One change of members, from the order on: where it is to lead, who of those who join has said who it is, and
- * how far they have caught up. {@link MembershipCoordinator} takes the steps.
+ * Holds the state of one membership change: its target, the incarnations of the joining nodes, and their progress.
+ * {@link MembershipCoordinator} performs the steps. Not thread-safe.
  */
 final class PendingMembershipChange {
     final TargetConfiguration goal;
-    /** The members in force when the order came. */
+    /** The configuration when the request arrived. */
     final Members origin;
-    /** By name, who of the joining has answered. */
+    /** The joining nodes that have reported their incarnation, by name. */
     final TreeMap<String, Peer> met = new TreeMap<>();
-    /** By name, who belongs to which other group. */
+    /** The group ids of nodes that belong to another group, by name. */
     final TreeMap<String, UUID> strays = new TreeMap<>();
-    /** Why the change is given up, once it is. */
+    /** Why the change has failed, or null. */
     @Nullable
     String failure;
 
     private final LearnerCatchUp catchUp;
     private final long timeout;
     private final long beganAt;
-    /** Who of those who are to vote does not answer, if the others are too few to decide. */
+    /** The unresponsive nodes among the new voters, if the others are not a majority. */
     private List<String> silent = List.of();
 
     private long silentSince = Deadline.NEVER;
@@ -45,7 +45,7 @@ final class PendingMembershipChange {
         this.catchUp = new LearnerCatchUp(timeout);
     }
 
-    /** A lost disk is replaced by who answers under its name. */
+    /** Creates a change that replaces a lost disk with the incarnation that now answers under its name. */
     static PendingMembershipChange replacing(Peer successor, Members origin, long timeout, long now) {
         TargetConfiguration goal =
                 Objects.requireNonNull(TargetConfiguration.of(new ReplaceMember(successor.node()), origin));
@@ -54,48 +54,48 @@ final class PendingMembershipChange {
         return begun;
     }
 
-    /** Who of the joining has not said yet who it is. */
+    /** The joining nodes that have not reported their incarnation yet. */
     List<String> missing() {
         return goal.joining().stream().filter(name -> !met.containsKey(name)).toList();
     }
 
-    /** Whether others vote than when the order came: then it is finished, whatever comes. */
+    /** Whether the voters have changed since the request, after which the change cannot be canceled. */
     boolean isDecided(Members members) {
         return members.joint() || !members.voters().equals(origin.voters());
     }
 
-    /** Gives up since somebody has ordered something else. */
+    /** Cancels the change in favor of another request. */
     void withdraw(TargetConfiguration other) {
-        failure = failure == null ? "It was withdrawn by the order to " + other.what() + "." : failure;
+        failure = failure == null ? "The change was canceled by the request to " + other.what() + "." : failure;
     }
 
-    /** Gives up if who is missing has been missing for too long. */
-    void checkPatience(long patience, long now) {
-        if (now - beganAt >= patience) {
+    /** Fails the change if the missing nodes have not answered within the timeout. */
+    void checkTimeout(long limit, long now) {
+        if (now - beganAt >= limit) {
             String stray = stray();
             failure = stray != null
-                    ? stray + " Then order again."
+                    ? stray + " Then retry."
                     : String.format(
                             Locale.ROOT,
-                            "%s does not answer (for %.1f s now): start it with this group, see that"
-                                    + " murmuration.addresses or the cluster tells where it is, then order again.",
+                            "%s did not answer the request to join within %.1f s. Start this group there, check that"
+                                    + " murmuration.addresses or the cluster provides its address, then retry.",
                             TargetConfiguration.list(missing()),
                             (now - beganAt) / 1e9);
         }
     }
 
-    /** Who of the missing answers, and will never be the one; or null. */
+    /** Describes a missing node that belongs to another group; null if there is none. */
     private @Nullable String stray() {
         return missing().stream()
                 .filter(strays::containsKey)
                 .findFirst()
                 .map(node -> node + " belongs to another group of this name, " + strays.get(node)
-                        + ", as it does if it was told to found one. Stop it, empty its data folder, and start it with"
-                        + " members of this group in murmuration.members and with murmuration.found = never.")
+                        + ", probably because it bootstrapped its own. Stop it, empty its data directory, and start"
+                        + " it with members of this group in murmuration.members and with murmuration.found = never.")
                 .orElse(null);
     }
 
-    /** What the members are to be, now that nobody is missing. */
+    /** The final configuration. Requires that no node is missing. */
     Members target(Members members) {
         List<Peer> voters = new ArrayList<>();
         for (String name : goal.voters()) {
@@ -108,14 +108,14 @@ final class PendingMembershipChange {
         return members.then(voters, List.of(), learners);
     }
 
-    /** Who does not vote yet and is to. */
+    /** The target's voters that do not vote yet. */
     static List<Peer> newcomers(Members members, Members target) {
         return target.voters().stream()
                 .filter(peer -> !members.voters().contains(peer))
                 .toList();
     }
 
-    /** The same voters, with the newcomers as learners instead of what else has their names. */
+    /** The same voters, with the new nodes as learners. They replace any learners of the same name. */
     static Members withLearners(Members members, List<Peer> newcomers) {
         List<Peer> learners = new ArrayList<>(newcomers);
         for (Peer learner : members.learners()) {
@@ -126,16 +126,16 @@ final class PendingMembershipChange {
         return members.then(members.voters(), List.of(), learners);
     }
 
-    /** Whether all newcomers may vote. If one of them never will, the change fails. */
+    /** Whether all new nodes are ready to vote. Fails the change if one must be dropped. */
     boolean caughtUp(List<Peer> newcomers, Replication replication, long end, long now) {
         boolean all = true;
         for (Peer peer : newcomers) {
             Progress learner = replication.progress(peer);
-            // While the group dozes learners are not spoken to; it is woken when a learner's node falls silent.
+            // A quiescent group sends nothing to learners, but wakes when a learner's node falls silent.
             long silence = replication.silence(peer, now);
             boolean ready = learner != null && catchUp.ready(learner, silence, end, now);
             if (learner != null && !ready && failure == null) {
-                failure = catchUp.hopeless(learner, silence, end, now);
+                failure = catchUp.whyDropped(learner, silence, end, now);
             }
             all &= ready;
         }
@@ -143,8 +143,8 @@ final class PendingMembershipChange {
     }
 
     /**
-     * Whether a majority of those who are to vote answers: if not, the group would be ordered to stand still. A moment
-     * may pass before all have spoken to a new leader, or again; then the change fails.
+     * Whether a majority of the new voters is responsive; otherwise the change would stall the group. They get a grace
+     * period to reply to a new leader or to reconnect, after which the change fails.
      */
     boolean canDecide(Members target, Peer self, Replication replication, long now) {
         List<String> missing = target.voters().stream()
@@ -159,28 +159,28 @@ final class PendingMembershipChange {
         silent = missing;
         silentSince = silentSince == Deadline.NEVER ? now : silentSince;
         if (failure == null && now - silentSince >= LearnerCatchUp.READY_TIMEOUTS * timeout) {
-            failure = "Of " + TargetConfiguration.list(goal.voters()) + ", who are to vote, these do not answer: "
+            failure = "The new voters would be " + TargetConfiguration.list(goal.voters()) + ", but these are"
+                    + " unreachable: "
                     + TargetConfiguration.list(missing)
-                    + ". Without a majority of them the group would stand still: start them, or"
-                    + " name others, then order again.";
+                    + ". The group would have no quorum. Start them or choose other nodes, then retry.";
         }
         return false;
     }
 
-    /** What it waits for while no entry about members is on its way. */
+    /** Describes what the change waits for while no configuration entry is uncommitted. */
     String how(Replication replication, long end) {
         if (failure != null) {
-            return "It is being given up: " + failure;
+            return "The change is being aborted: " + failure;
         }
         String stray = stray();
         if (stray != null) {
             return stray;
         }
         if (!missing().isEmpty()) {
-            return "Waits for an answer of " + TargetConfiguration.list(missing()) + "; it must run with this group.";
+            return "Waiting for a reply from " + TargetConfiguration.list(missing()) + ", which must start this group.";
         }
         if (!silent.isEmpty()) {
-            return "Waits until a majority of those who are to vote answers; these do not: "
+            return "Waiting for a majority of the new voters to answer; unreachable: "
                     + TargetConfiguration.list(silent) + ".";
         }
         List<String> learners = new ArrayList<>();
@@ -190,18 +190,18 @@ final class PendingMembershipChange {
                 learners.add(catchUp.how(learner, end));
             }
         }
-        return "Waits until the learners have caught up: " + String.join("; ", learners) + ".";
+        return "Waiting for the learners to catch up: " + String.join("; ", learners) + ".";
     }
 
-    /** What an entry about members waits for. */
+    /** Describes what an uncommitted configuration entry waits for. */
     static String waits(Members members, long index) {
-        String holds = String.format(Locale.ROOT, " holds index %,d.", index);
+        String holds = String.format(Locale.ROOT, " to store index %,d.", index);
         return members.joint()
-                ? "Waits until a majority of the new members ("
+                ? "Waiting for a majority of the new members ("
                         + TargetConfiguration.list(TargetConfiguration.names(members.voters()))
-                        + ") and one of the old ("
+                        + ") and a majority of the old ("
                         + TargetConfiguration.list(TargetConfiguration.names(members.outgoing())) + ")" + holds
-                : "Waits until a majority of the members ("
+                : "Waiting for a majority of the members ("
                         + TargetConfiguration.list(TargetConfiguration.names(members.voters())) + ")" + holds;
     }
 
@@ -209,6 +209,7 @@ final class PendingMembershipChange {
         return members.voters().stream()
                 .filter(peer -> peer.node().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new InvariantViolation(name + " is to stay a voter, but is none of " + members));
+                .orElseThrow(() ->
+                        new InvariantViolation(name + " must remain a voter, but is not a voter" + " in " + members));
     }
 }

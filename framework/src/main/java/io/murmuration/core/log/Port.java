@@ -1,18 +1,18 @@
 package io.murmuration.core.log;
 
-/** What a shell can do for its {@link ReplicatedLog}: one method for each {@link Effect}. */
+/** Performs the effects of a {@link ReplicatedLog}, with one method for each {@link Effect}. */
 public interface Port {
     /**
      * Sends to another node's Log.
      *
-     * @param effect what and to whom
+     * @param effect the node and the message
      */
     void send(Effect.Send effect);
 
     /**
-     * Sends to a node's Gateway, which may be the own one's.
+     * Sends to a Gateway on this or another node.
      *
-     * @param effect what and to whom
+     * @param effect the node and the message
      */
     void answer(Effect.Answer effect);
 
@@ -26,7 +26,7 @@ public interface Port {
     /**
      * Answers Election's fence.
      *
-     * @param effect the position behind the fence
+     * @param effect the log's position at the fence
      */
     void fenced(Effect.Fenced effect);
 
@@ -38,14 +38,14 @@ public interface Port {
     void termSeen(Effect.TermSeen effect);
 
     /**
-     * Tells Election that the leader was heard.
+     * Tells Election that the leader has sent a message.
      *
-     * @param effect who leads
+     * @param effect the term and the leader
      */
     void leaderHeard(Effect.LeaderHeard effect);
 
     /**
-     * Tells Election that other members are in force.
+     * Tells Election that the configuration has changed.
      *
      * @param effect the members
      */
@@ -59,90 +59,90 @@ public interface Port {
     void confirmRead(Effect.ConfirmRead effect);
 
     /**
-     * Answers Election's pulse.
+     * Answers Election's health probe.
      *
      * @param effect the position
      */
     void logPulse(Effect.LogPulse effect);
 
     /**
-     * Tells Election of a hand-over.
+     * Tells Election about a leadership transfer.
      *
-     * @param effect what of it
+     * @param effect the step
      */
     void handOver(Effect.HandOver effect);
 
     /**
-     * Feeds the own Machine.
+     * Passes entries to this node's Machine.
      *
      * @param effect the next committed entries
      */
     void committed(Effect.Committed effect);
 
     /**
-     * Lets the own Snapshots pull.
+     * Has this node's Snapshots pull a snapshot.
      *
-     * @param effect what from whom
+     * @param effect the snapshot and its holder
      */
     void fetch(Effect.Fetch effect);
 
     /**
-     * Hands a snapshot to the own Machine, whose answer comes back as {@link ReplicatedLog#machineReady}.
+     * Passes a snapshot to this node's Machine, whose answer comes back as {@link ReplicatedLog#machineReady}.
      *
      * @param effect the snapshot
      */
     void restore(Effect.Restore effect);
 
     /**
-     * Tells the own Snapshots that the log rests on a snapshot.
+     * Tells this node's Snapshots that the log is based on a snapshot.
      *
-     * @param effect which one
+     * @param effect the snapshot's index
      */
     void covered(Effect.Covered effect);
 
     /**
-     * Tells the own Snapshots that a snapshot was not installed.
+     * Tells this node's Snapshots that a snapshot was not installed.
      *
-     * @param effect which one
+     * @param effect the snapshot's index
      */
     void unneeded(Effect.Unneeded effect);
 
     /**
-     * Tells the own Election that this leader was removed.
+     * Tells this node's Election that this leader was removed.
      *
-     * @param effect which term
+     * @param effect the term
      */
     void steppedDown(Effect.SteppedDown effect);
 
     /**
      * Asks a node for its incarnation.
      *
-     * @param effect which node
+     * @param effect the node
      */
     void identify(Effect.Identify effect);
 
     /**
      * Invites a node into the group.
      *
-     * @param effect whom
+     * @param effect the node
      */
     void invite(Effect.Invite effect);
 
-    /** Asks the own Snapshots for one. */
+    /** Asks this node's Snapshots to take a snapshot. */
     void takeSnapshot();
 
-    /** Calls {@link ReplicatedLog#flush} once all that is in the mailbox by now has been seen. */
+    /** Calls {@link ReplicatedLog#flush} after the messages that are now in the mailbox. */
     void flushSoon();
 
     /**
-     * Tells the operator.
+     * Logs a warning.
      *
-     * @param effect a sentence
+     * @param effect the message
      */
     void warn(Effect.Warn effect);
 
     /**
-     * Tells the own Election whether it may use a lease.
+     * Tells this node's Election whether it may use a lease.
      *
      * @param effect the term, and whether the lease is suspended
      */
@@ -156,9 +156,9 @@ public interface Port {
     default void describe(Effect.Describe effect) {}
 
     /**
-     * Has the replica stopped and erased.
+     * Stops the replica and erases its data.
      *
-     * @param effect where the group was deleted
+     * @param effect the index of the deletion
      */
     default void deleted(Effect.Deleted effect) {}
 }

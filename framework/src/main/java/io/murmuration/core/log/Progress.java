@@ -8,8 +8,9 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. What a leader knows of one follower: nextIndex and matchIndex of figure 2, and which messages are in flight.
- * Probing keeps one message in flight; replicating a window; a damaged one is sent no entries. Match never goes back.
+ * Tracks one follower on the leader: nextIndex and matchIndex of figure 2, and the messages in flight. A probed
+ * follower gets one message at a time, a replicating one a window of them, and a damaged one no entries. The match
+ * index never decreases. Not thread-safe.
  */
 final class Progress {
     /** How many messages may be unanswered while replicating. */
@@ -20,19 +21,19 @@ final class Progress {
     /** How many unanswered probes are remembered: an answer may take longer than the next probe waits for it. */
     private static final int PROBES_MAX = 16;
 
-    /** How the follower is fed. */
+    /** The follower's replication state. */
     enum State {
-        /** It is not known where the logs part: one message at a time. */
+        /** The leader does not know where the logs diverge, and sends one message at a time. */
         PROBING,
         /** The logs match up to {@code next - 1} if nothing in flight is lost. */
         REPLICATING,
-        /** It needs entries that the leader no longer has, and is to pull a snapshot (§7). */
+        /** It needs compacted entries, and must pull a snapshot (§7). */
         SNAPSHOTTING,
-        /** It has lost what it had acknowledged: neither fed nor counted for the rest of the term. */
+        /** It has lost acknowledged entries, and is excluded from replication and the quorum in this term. */
         DAMAGED
     }
 
-    /** A message that is not answered yet; {@code matched} is what was known to match when it was sent. */
+    /** An unanswered message; {@code matched} is the match index when it was sent. */
     record Flight(long sequence, long previous, long last, long commit, long bytes, long sentAt, long matched) {}
 
     private final Peer peer;
@@ -47,31 +48,31 @@ final class Progress {
     private long told;
     private long newsAt = Deadline.NEVER;
     private boolean reported;
-    /** The index of the snapshot that it pulls or has pulled; 0 if it needs no entries because of that any more. */
+    /** The index of the snapshot that it is pulling or has pulled; 0 once it has caught up after that. */
     private long pulled;
 
     private long pulledAt;
-    /** So far it must come before it is like any other. */
-    private long level;
-    /** When it last came closer to the end of the log. */
+    /** The index that it must reach to count as caught up after a snapshot. */
+    private long catchUpIndex;
+    /** When it last made progress. */
     private long movedAt;
 
-    /** When it last ceased to hold all of the log. */
+    /** When it last fell behind the end of the log. */
     private long fellAt;
 
     private boolean lacks;
 
-    /** It had no room for what it was sent: until it has, it is asked at intervals, with little. */
+    /** Whether its log was too full for the last entries. It gets only small periodic probes until it has room. */
     private boolean full;
 
     private boolean everHeard;
     private boolean lineageSent;
-    /** The highest commit index that it is known to have been told. */
+    /** The highest commit index that it is known to have received. */
     private long learned;
-    /** The index of the members that it does not belong to any more; 0 for a member. */
+    /** The index of the configuration that removed it; 0 for a member. */
     private long left;
 
-    /** Messages are numbered from behind {@code sequence} on. */
+    /** Messages are numbered from {@code sequence + 1}. */
     Progress(Peer peer, long next, long sequence, long now) {
         this.peer = peer;
         this.sequence = sequence;
@@ -95,67 +96,69 @@ final class Progress {
         return next;
     }
 
-    /** Up to where the follower durably holds the leader's log. */
+    /** The last index up to which the follower durably holds the leader's log. */
     long match() {
         return match;
     }
 
-    /** What counts towards a majority. */
+    /** The index up to which it counts toward the quorum. */
     long counted() {
         return state == State.DAMAGED ? 0 : match;
     }
 
-    /** It was not spoken to for a while, so it is not to blame for its silence. */
-    void excuse(long now) {
+    /** Resets its silence after a period in which it was sent nothing. */
+    void resetSilence(long now) {
         heardAt = now;
     }
 
-    /** When it was last heard, or met. */
+    /** When it last replied, or when tracking began. */
     long heardAt() {
         return heardAt;
     }
 
-    /** When it last came closer to the end of the log, by entries or by a snapshot, or was met. */
+    /** When it last made progress with entries or a snapshot, or when tracking began. */
     long movedAt() {
         return movedAt;
     }
 
-    /** It held all of the log until now. Only words for operators depend on it. */
+    /** Records that it was caught up until now. Used only for diagnostics. */
     void falls(long now) {
         fellAt = now;
     }
 
-    /** How long it has come no closer to the end of the log since it fell behind. */
+    /** How long it has made no progress since it fell behind. */
     long stillness(long now) {
         return Math.min(now - movedAt, now - fellAt);
     }
 
-    /** Whether it needs what is gone, and there is nothing to offer it. */
+    /** Whether it needs compacted entries and there is no snapshot to offer. */
     boolean lacks() {
         return lacks;
     }
 
-    /** Whether it has said a moment ago that it has no room. */
-    boolean full(long patience, long now) {
-        return full && now - heardAt < patience;
+    /** Whether it has reported a full log within the timeout. */
+    boolean full(long timeout, long now) {
+        return full && now - heardAt < timeout;
     }
 
-    /** Whether it has said anything since it was met. */
+    /** Whether it has replied since tracking began. */
     boolean answered() {
         return everHeard;
     }
 
-    /** Whether it has begun to pull a snapshot that has not brought it to its level yet. */
+    /** Whether it has begun to pull a snapshot and has not caught up yet. */
     boolean pulls() {
         return pulled > 0;
     }
 
-    /** It belongs to the group (again). */
+    /** Marks it as a member. */
     void stays() {
         left = 0;
     }
 
-    /** It no longer belongs to the group, by the members at this index: it is fed until it knows that. */
+    /**
+     * Marks it as removed by the configuration at this index. It gets the log until it knows that this is committed.
+     */
     void leaves(long index) {
         left = left == 0 ? index : left;
     }
@@ -164,9 +167,9 @@ final class Progress {
         return left > 0;
     }
 
-    /** Whether it left, and knows that this is committed, or will not hear of it from this leader. */
-    boolean dismissed(long patience, long now) {
-        return left > 0 && (learned >= left || now - heardAt >= patience);
+    /** Whether it was removed, and either knows that this is committed or has been silent for the timeout. */
+    boolean dismissed(long timeout, long now) {
+        return left > 0 && (learned >= left || now - heardAt >= timeout);
     }
 
     /** The highest commit index that was sent and can take effect, since the follower was last probed. */
@@ -178,7 +181,7 @@ final class Progress {
         return state == State.REPLICATING && flights.size() < WINDOW_MESSAGES && bytes < WINDOW_BYTES;
     }
 
-    /** When the commit index is to be told without an entry, if nothing else tells it before. */
+    /** When to send the commit index alone, unless another message carries it first. */
     long newsAt() {
         return newsAt;
     }
@@ -187,7 +190,7 @@ final class Progress {
         newsAt = at;
     }
 
-    /** Whether this follower's trouble is reported for the first time. */
+    /** Records that there is no snapshot to offer it. Returns true only the first time. */
     boolean report() {
         boolean first = !reported;
         reported = true;
@@ -195,7 +198,7 @@ final class Progress {
         return first;
     }
 
-    /** Counts a message that is sent now, with the entries from {@code next} on. */
+    /** Records a sent message with the entries from {@code next} on, and returns its sequence number. */
     long sent(int entries, long size, long commit, long now) {
         long previous = next - 1;
         long last = previous + entries;
@@ -213,8 +216,7 @@ final class Progress {
     }
 
     /**
-     * The follower holds the log up to here. A late answer is as true as a new one: nobody cuts what matches in this
-     * term.
+     * Records an acknowledgement. A late one is still valid, because matching entries are not truncated in this term.
      */
     void matched(long answered, long index, LogTail tail, long now) {
         heard(now);
@@ -226,18 +228,18 @@ final class Progress {
             movedAt = now;
         }
         learn(full ? null : asked);
-        if (match >= level) {
+        if (match >= catchUpIndex) {
             pulled = 0;
         }
         if (full) {
-            // Sent at once, it would be refused at once, and so on without a pause.
+            // An immediate resend would be refused immediately, in a busy loop.
             probeFrom(match + 1);
             return;
         }
         if (state == State.SNAPSHOTTING) {
             if (match >= tail.base().index()) {
                 forgetFlights();
-                level = tail.lastIndex();
+                catchUpIndex = tail.lastIndex();
                 state = State.REPLICATING;
                 next = match + 1;
                 told = 0;
@@ -274,7 +276,7 @@ final class Progress {
         lineageSent = false;
     }
 
-    /** Counts an offer of a snapshot that is sent now. */
+    /** Records a sent snapshot offer, and returns its sequence number. */
     long offered(long now) {
         forgetFlights();
         state = State.SNAPSHOTTING;
@@ -284,26 +286,27 @@ final class Progress {
         return ++sequence;
     }
 
-    /** It has pulled a part of a snapshot, while the log ended there. */
+    /** Records that it has pulled a chunk of a snapshot; {@code last} is the leader's last index. */
     void pulled(long snapshot, long last, long now) {
         heard(now);
         movedAt = now;
         pulled = snapshot;
         pulledAt = now;
-        level = last;
+        catchUpIndex = last;
     }
 
     /**
-     * The index behind which it will need entries, or none. From its first pull until it has caught up with what the
-     * log was when it had the snapshot: else it would be overtaken again, and again. Not if it was silent for long.
+     * The index after which it still needs entries, or {@link CompactedPrefix#NO_PIN}. The pin holds from its first
+     * pull until it reaches the leader's last index at the end of the pull, so that compaction cannot overtake it
+     * repeatedly. It lapses if the follower is silent for the timeout.
      */
-    long pin(long patience, long now) {
+    long pin(long timeout, long now) {
         long sign = state == State.SNAPSHOTTING ? pulledAt : heardAt;
-        boolean waitedFor = pulled > 0 && state != State.DAMAGED && now - sign < patience;
+        boolean waitedFor = pulled > 0 && state != State.DAMAGED && now - sign < timeout;
         return waitedFor ? Math.max(pulled, match) : CompactedPrefix.NO_PIN;
     }
 
-    /** The message that is answered, or null if it is no longer waited for. */
+    /** The in-flight message with this sequence number, or null. */
     @Nullable
     Flight flight(long answered) {
         for (Flight flight : flights) {
@@ -319,7 +322,7 @@ final class Progress {
         everHeard = true;
     }
 
-    /** Back to one message at a time, from this entry on (never one that is known to match). */
+    /** Returns to probing from this index, but never from an entry that is known to match. */
     void probeFrom(long index) {
         forgetFlights();
         state = State.PROBING;
@@ -328,22 +331,22 @@ final class Progress {
         newsAt = Deadline.NEVER;
     }
 
-    /** The follower denies what it had acknowledged. */
+    /** Marks the follower as having lost acknowledged entries. */
     void damaged() {
         forgetFlights();
         state = State.DAMAGED;
         newsAt = Deadline.NEVER;
     }
 
-    /** What a damaged one is told now: nothing else at that node would say that it does not count. */
+    /** The notice for a damaged follower, which has no other way to learn that it is excluded. */
     Distrusted distrusted(long term, long now) {
         sentAt = now;
         return new Distrusted(term, ++sequence, peer.incarnation(), match);
     }
 
     /**
-     * When something is to be done if no answer comes: a batch is lost after T/2, a probe after T/10, or T/2 after T.
-     * Who is distrusted gives none, and is told so each T/2.
+     * When to retry without a reply: after T/2 for a batch, and after T/10 for a probe, or T/2 once the follower has
+     * been silent for T. Snapshot offers and notices to a damaged follower are repeated every T/2.
      */
     long retryAt(long timeout) {
         Flight oldest = flights.peek();
@@ -358,11 +361,11 @@ final class Progress {
     }
 
     /**
-     * When a follower to which nothing is sent is spoken to all the same: a restart makes it forget the commit index,
-     * and nothing tells the leader so.
+     * When to resend the commit index to an idle follower, which may have restarted and lost it without the leader
+     * noticing.
      */
-    long reminderAt(long patience) {
-        return state == State.REPLICATING && flights.isEmpty() ? sentAt + patience : Deadline.NEVER;
+    long reminderAt(long timeout) {
+        return state == State.REPLICATING && flights.isEmpty() ? sentAt + timeout : Deadline.NEVER;
     }
 
     private void learn(@Nullable Flight told) {

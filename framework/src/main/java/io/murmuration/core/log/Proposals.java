@@ -25,35 +25,32 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable, on the hot path. Those who wait for proposals: first in a queue, then for an entry known by index
- * <em>and</em> term (thesis 6.3). A copy is said to be surely gone only if it never was in the log, or if another entry
- * is committed in its place: truncated is not gone, another node may hold it and win.
+ * Tracks the leader's proposals, first in a queue and then as entries identified by index <em>and</em> term (thesis
+ * 6.3). A copy is reported as definitely not applied only if it was never appended, or if another entry is committed at
+ * its index. Truncation is not enough: another node may hold the entry and win an election. On the hot path. Not
+ * thread-safe.
  *
  * <p>A retry of a command that is still queued or uncommitted is not logged again: on a slow disk the duplicates would
- * delay every command and so cause more retries. The retry takes the place of the earlier copy, which is surely
+ * delay every command and so cause more retries. The retry takes the place of the earlier copy, which is definitely
  * refused. Queued commands that their Gateway has given up on are dropped, so that they do not delay those that it
  * waits for.
  */
 final class Proposals {
     /** How many bytes may wait in the queue. */
     static final long QUEUE_BYTES_MAX = 16L << 20;
-    /**
-     * How many runs of entries of past leaderships are remembered; the oldest is forgotten first, and stays unknown.
-     */
+    /** The maximum number of remembered runs from past leaderships. An evicted run's outcome stays unknown. */
     static final int DOUBTS_MAX = 1_024;
     /** What an entry costs beyond its payload, as {@link Entry#size} counts. */
     private static final long ENTRY_BYTES = 32;
-    /** What an {@link Open} adds to the log, as far as bounds are concerned. */
+    /** The size that an {@link Open} counts against the limits. */
     static final long OPEN_BYTES = ENTRY_BYTES + Payload.SMALL;
 
     private final ArrayDeque<Copy> queue = new ArrayDeque<>();
-    /** Runs in the log, not committed; ascending. */
+    /** The uncommitted runs in the log, in order. */
     private final ArrayDeque<Run> appended = new ArrayDeque<>();
-    /** Runs of past leaderships whose fate is open. */
+    /** The runs from past leaderships whose outcome is unknown. */
     private final ArrayDeque<Run> doubts = new ArrayDeque<>();
-    /**
-     * The messages with commands in {@link #queue} or {@link #appended}, by the life of their Gateway, oldest first.
-     */
+    /** The messages with commands in {@link #queue} or {@link #appended}, by Gateway instance id, oldest first. */
     private final Map<UUID, ArrayDeque<Copy>> uncommitted = new HashMap<>();
 
     private int queued;
@@ -71,7 +68,7 @@ final class Proposals {
         int taken;
         /** How many of its payloads are known to be committed. */
         int committed;
-        /** No serial in this or an earlier uncommitted message of its Gateway is higher. */
+        /** No sequence number in this or an earlier uncommitted message of its Gateway is higher. */
         long highestSerial;
         /** For each payload, the number of the message that it stands for; null until a retry replaces one. */
         private long @Nullable [] batches;
@@ -89,7 +86,7 @@ final class Proposals {
             return batches == null ? batch : batches[position];
         }
 
-        /** The payload stands for the later of two messages from now on; returns the number of the other one. */
+        /** Assigns the payload to the later of two messages, and returns the number of the earlier one. */
         long merge(int position, long retry) {
             if (batches == null) {
                 batches = new long[payloads.size()];
@@ -100,20 +97,20 @@ final class Proposals {
             return Math.min(before, retry);
         }
 
-        /** An {@link Open} has no serials. */
+        /** An {@link Open} has no sequence numbers. */
         List<Long> serials(int from, int until) {
             return serials.isEmpty() ? serials : serials.subList(from, until);
         }
     }
 
-    /** Payloads {@code from} to {@code until} of a copy, in the log from {@code first} on, all of its term. */
+    /** Payloads {@code from} to {@code until} of a copy, appended consecutively in one term from {@code first} on. */
     private record Run(Copy copy, int from, int until, EntryId first) {
         long last() {
             return first.index() + until - from - 1;
         }
     }
 
-    /** What a message adds to the log, as far as bounds are concerned. */
+    /** The size that a message counts against the limits. */
     static long size(Propose message) {
         long size = 0;
         for (Proposal proposal : message.proposals()) {
@@ -122,7 +119,7 @@ final class Proposals {
         return size;
     }
 
-    /** Whether a flush is to be asked for: one is outstanding at a time, also across leaderships. */
+    /** Whether to request a flush. Only one request is outstanding at a time, even across leaderships. */
     boolean askForFlush() {
         boolean first = !flushAsked;
         flushAsked = true;
@@ -147,7 +144,7 @@ final class Proposals {
     }
 
     /**
-     * Drops the queued messages of this Gateway in which all serials are below the lowest that it waits for. Their
+     * Drops this Gateway's queued messages in which all sequence numbers are below the lowest that it waits for. Their
      * callers already have an outcome, so no refusal is sent.
      */
     void dropAbandoned(Propose message) {
@@ -173,7 +170,7 @@ final class Proposals {
         ArrayDeque<Copy> earlier = uncommitted.get(message.life());
         long highest = earlier == null ? 0 : earlier.getLast().highestSerial;
         List<Proposal> fresh = message.proposals();
-        // Serials ascend within a message, so the first one tells whether there can be a retry among them.
+        // Sequence numbers ascend within a message, so the first one shows whether it can contain a retry.
         if (earlier != null && !fresh.isEmpty() && fresh.get(0).serial() <= highest) {
             fresh = mergeRetries(state, earlier, message);
         }
@@ -223,7 +220,7 @@ final class Proposals {
         enqueue(new Copy(node, message.life(), message.batch(), millis, List.of(), List.of(open)));
     }
 
-    /** The next batch of entries behind {@code last}: as much as waits and fits, but at least one. */
+    /** Takes the batch that follows {@code lastIndex}: as many queued entries as fit, but at least one. */
     List<Entry> take(long lastIndex, long term, long bytesMax) {
         List<Entry> batch = new ArrayList<>();
         long bytes = 0;
@@ -254,7 +251,7 @@ final class Proposals {
         return List.copyOf(batch);
     }
 
-    /** The leader has committed up to here: the Machine answers those who waited for it. */
+    /** Stops tracking the committed entries. The Machine replies to their clients. */
     void committed(long commit) {
         for (Run next = appended.peek(); next != null && next.last() <= commit; next = appended.peek()) {
             appended.remove();
@@ -269,7 +266,7 @@ final class Proposals {
         }
     }
 
-    /** Leadership is lost: what was appended is unknown from now on, what was not is surely not applied. */
+    /** Refuses all proposals when leadership ends: appended ones as unknown, queued ones as definitely not applied. */
     void stepDown(LogState state, @Nullable String leader) {
         for (Run run : appended) {
             refuse(state, run.copy(), run.from(), run.until(), leader, false);
@@ -288,7 +285,7 @@ final class Proposals {
         queueBytes = 0;
     }
 
-    /** Something is committed: where it is another entry than the one that was waited for, that one is surely gone. */
+    /** Definitely refuses the entries of past leaderships at whose index another entry has been committed. */
     void settle(LogState state, @Nullable String leader) {
         if (doubts.isEmpty()) {
             return;
@@ -302,7 +299,7 @@ final class Proposals {
                 continue;
             }
             if (run.first().index() <= state.tail().base().index()) {
-                // What became of it is in a snapshot by now: it stays unknown.
+                // That index has been compacted, so the outcome stays unknown.
                 each.remove();
                 continue;
             }

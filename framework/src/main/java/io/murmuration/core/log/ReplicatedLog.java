@@ -24,12 +24,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. The Log of one replica: it owns the entries, the members in force, the commit index and, while it leads,
- * nextIndex and matchIndex (§5.3, §5.4.2). It acknowledges nothing below its fence, which Election moves (F1, F2), and
- * nothing at all before the first fence (F4).
+ * Makes the decisions of one replica's Log. It owns the entries, the configuration, the commit index and, while it
+ * leads, nextIndex and matchIndex (§5.3, §5.4.2). It acknowledges nothing below its fence, which Election moves (F1,
+ * F2), and nothing at all before the first fence (F4).
  *
- * <p>One method for each message; each returns what is to be done, in this order. Not thread-safe: one actor owns it.
- * Deterministic: no clock, no random, no I/O. {@code now} is the monotonic clock in nanoseconds.
+ * <p>There is one method per message, and each returns the effects to perform, in order. Not thread-safe: one actor
+ * owns it. It is deterministic and uses no clock, randomness or I/O. {@code now} is the monotonic clock in nanoseconds.
  */
 public final class ReplicatedLog {
     private static final long CLOSED = -1;
@@ -44,10 +44,10 @@ public final class ReplicatedLog {
     private final LogMemoryPolicy memoryPolicy;
 
     /**
-     * The Log of a replica that has just started. All that was recovered is durable.
+     * Creates the Log of a starting replica. All recovered entries are durable.
      *
-     * @param self this node in this life of its disk
-     * @param settings bounds and time-outs
+     * @param self this node and its incarnation
+     * @param settings limits and timeouts
      * @param recovered what the Store read
      */
     public ReplicatedLog(Peer self, LogSettings settings, Recovered recovered) {
@@ -58,9 +58,9 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Moves the fence up, never down; a higher one ends leading. Always answered by {@link Effect.Fenced}.
+     * Raises the fence, never lowers it. Raising it ends leadership. Always answered by {@link Effect.Fenced}.
      *
-     * @param term the term whose ballot is durable
+     * @param term the new term, which must already be durable
      * @param attempt repeated in the answer
      */
     public List<Effect> fence(long term, long attempt, long now) {
@@ -96,10 +96,10 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Election knows who leads.
+     * Records the leader that Election reports.
      *
      * @param term the term
-     * @param node who leads it
+     * @param node its leader
      */
     public List<Effect> follow(long term, String node) {
         if (term == fence) {
@@ -109,7 +109,7 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** Ends leading this term; the fence stays. */
+    /** Ends the leadership of this term without moving the fence. */
     public List<Effect> resign(long term) {
         if (leader != null && leader.term() == term) {
             endLeading();
@@ -118,7 +118,7 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Takes a message of another node's Log.
+     * Handles a message from another node's Log.
      *
      * @param from the sender
      */
@@ -140,9 +140,9 @@ public final class ReplicatedLog {
     }
 
     /**
-     * The Store has made this write, and all before it, durable.
+     * Records that the Store has made this write and all earlier ones durable.
      *
-     * @param sequence which write
+     * @param sequence the write's sequence number
      */
     public List<Effect> written(long sequence, long now) {
         state.durability().written(sequence);
@@ -155,7 +155,7 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** A Gateway opens its session. */
+    /** Handles a Gateway's request to open a session. */
     public List<Effect> open(Peer from, Open message, Moment at) {
         if (leader != null) {
             leader.open(from.node(), message, at);
@@ -165,7 +165,7 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** A Gateway proposes commands. */
+    /** Handles a Gateway's commands. */
     public List<Effect> propose(Peer from, Propose message, Moment at) {
         if (leader != null) {
             leader.propose(from.node(), message, at);
@@ -175,7 +175,7 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** A Gateway asks for the index of a linearizable read. */
+    /** Handles a Gateway's request for the index of a linearizable read. */
     public List<Effect> readIndex(Peer from, ReadIndex message, long now) {
         if (leader != null) {
             leader.readIndex(from.node(), message, now);
@@ -185,7 +185,7 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** An operator orders something, through a Gateway. */
+    /** Handles an admin request from a Gateway. */
     public List<Effect> control(Peer from, Control message, Moment at) {
         if (leader != null) {
             leader.control(from.node(), message, at);
@@ -195,7 +195,7 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** Election has a part in handing leadership of this term over. */
+    /** Handles a leadership transfer step from Election. */
     public List<Effect> handOver(long term, HandOverStep step, long now) {
         if (leader != null && leader.term() == term) {
             leader.handOver(step, now);
@@ -203,7 +203,7 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** The mailbox has been drained since {@link Effect.FlushSoon}. */
+    /** Appends queued proposals. Called when the mailbox has been drained after {@link Effect.FlushSoon}. */
     public List<Effect> flush(long now) {
         proposals.flushed();
         if (leader != null) {
@@ -213,7 +213,7 @@ public final class ReplicatedLog {
     }
 
     /**
-     * The Machine has started.
+     * Records that the Machine has started.
      *
      * @param index the index of its state
      */
@@ -222,44 +222,44 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** The Machine has no state, and waits for a snapshot. Called before anything else. */
+    /** Records that the Machine has no state and waits for a snapshot. Called before anything else. */
     public void machineWithoutState() {
         state.prefix().stateless();
     }
 
-    /** This node holds a snapshot, durably: what it includes may be forgotten (§7). */
+    /** Compacts the log up to a durable local snapshot (§7). */
     public List<Effect> compact(Held snapshot, long now) {
         state.prefix().hold(snapshot);
         state.prefix().trim(pin(now), now);
         return state.takeEffects();
     }
 
-    /** The node's memory is scarce, or is no more; see {@link LogMemoryPolicy#share}. */
+    /** Sets this log's share of the node's memory; see {@link LogMemoryPolicy#share}. */
     public List<Effect> share(long bytes, boolean strict, long now) {
         memoryPolicy.share(bytes, strict, pin(now), now);
         return state.takeEffects();
     }
 
-    /** A snapshot of this node can no longer be read, and is offered no more. */
+    /** Stops offering a local snapshot that can no longer be read. */
     public List<Effect> lost(SnapshotId snapshot) {
         state.prefix().lost(snapshot);
         return state.takeEffects();
     }
 
     /**
-     * A snapshot from another node is durable here, and stands for what the log lacks. Answered by
+     * Installs a snapshot from another node, which must already be durable on this one. Answered by
      * {@link Effect.Restore} with {@link Effect.Covered}, or by {@link Effect.Unneeded}.
      *
      * @param last the last entry that it includes
-     * @param members the members in force there
-     * @param image handed to the Machine, and of no concern here
+     * @param members the configuration at that entry
+     * @param image an opaque value for the Machine
      */
     public List<Effect> install(EntryId last, Members members, Object image, long now) {
         state.prefix().install(last, members, image, fence, leader != null, now);
         return state.takeEffects();
     }
 
-    /** A follower was seen to pull a snapshot of this node that reaches up to this index. */
+    /** Records that a follower is pulling this node's snapshot at the given index. */
     public List<Effect> pulled(Peer peer, long index, long now) {
         if (leader != null) {
             leader.pulled(peer, index, now);
@@ -267,7 +267,7 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** The Machine has applied up to this index. */
+    /** Records that the Machine has applied up to this index. */
     public List<Effect> applied(long index) {
         state.applied(index);
         return state.takeEffects();
@@ -277,20 +277,20 @@ public final class ReplicatedLog {
      * The replica is about to stop: stores the commit index, so that all that was applied is readable after a restart.
      *
      * @param now the monotonic clock
-     * @return what to do
+     * @return the effects to perform
      */
     public List<Effect> noteCommit(long now) {
         state.metadata().flush(now);
         return state.takeEffects();
     }
 
-    /** Election asks whether the Log is alive. */
+    /** Answers Election's health probe. */
     public List<Effect> pulse() {
         state.pulse();
         return state.takeEffects();
     }
 
-    /** Election says whether idle followers need no reminder. */
+    /** Records whether the group is quiescent, in which case idle followers are sent nothing. */
     public List<Effect> doze(boolean dozes, long now) {
         if (leader != null) {
             leader.doze(dozes, now);
@@ -299,7 +299,7 @@ public final class ReplicatedLog {
     }
 
     /**
-     * The time of {@link #wakeAt} has come, or may have come.
+     * Runs the timers that are due. Called at {@link #wakeAt}; additional calls are harmless.
      *
      * @throws IllegalStateException if the Store has not answered a write for 60 s
      */
@@ -316,9 +316,9 @@ public final class ReplicatedLog {
 
     /** {@return when {@link #wake} is to be called, on the monotonic clock; {@link Long#MAX_VALUE} for never} */
     public long wakeAt() {
-        long patience = Deadline.earlier(
-                state.durability().patienceEnds(), state.metadata().wakeAt());
-        return leader == null ? patience : Deadline.earlier(patience, leader.wakeAt());
+        long at = Deadline.earlier(
+                state.durability().writeDeadline(), state.metadata().wakeAt());
+        return leader == null ? at : Deadline.earlier(at, leader.wakeAt());
     }
 
     /** {@return the fence: the lowest term that is acknowledged, or -1 before the first one} */
@@ -331,7 +331,7 @@ public final class ReplicatedLog {
         return leader != null;
     }
 
-    /** {@return the last index of the newest snapshot that the log may rest on, or 0} */
+    /** {@return the last index of the newest durable snapshot, or 0} */
     public long snapshot() {
         return state.prefix().index();
     }
@@ -356,27 +356,27 @@ public final class ReplicatedLog {
         return state.commit();
     }
 
-    /** {@return the bytes of the log in memory, as {@link Entry#size} counts, and of the room that it reuses} */
+    /** {@return the size of the log in memory, as {@link Entry#size} counts, plus the arrays kept for reuse} */
     public long bytes() {
         return state.tail().memoryBytes();
     }
 
-    /** {@return who belongs to the group, and what is being changed about it} */
+    /** {@return access to the configuration and membership changes} */
     public MembersDesk members() {
         return members;
     }
 
-    /** {@return how it looks from here at this moment of the monotonic clock} */
+    /** {@return a view of this Log at the given monotonic time} */
     public LogView view(long now) {
         return LogView.of(state, members, follower, proposals, leader, now);
     }
 
-    /** {@return how far each other member is known to match, by node; empty unless this Log leads} */
+    /** {@return the match index of each other member, by node; empty unless this Log leads} */
     public SortedMap<String, Long> matched() {
         return leader == null ? new TreeMap<>() : leader.matched();
     }
 
-    /** {@return the entry at an index behind {@link #base}, up to {@link #last}} */
+    /** {@return the entry at an index after {@link #base}, up to {@link #last}} */
     public Entry entry(long index) {
         return state.tail().entry(index);
     }
@@ -403,7 +403,7 @@ public final class ReplicatedLog {
         if (leader != null) {
             throw new ForkDetected(
                     Halt.Fork.UNKNOWN,
-                    "Election safety: " + from + " speaks as the leader of term " + fence + ", which " + state.self()
+                    "Election safety: " + from + " acts as the leader of term " + fence + ", which " + state.self()
                             + " leads.");
         }
         return true;

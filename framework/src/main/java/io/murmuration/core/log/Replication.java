@@ -24,50 +24,50 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable, on the hot path. How a leader brings its log to the others (§5.3): each has its {@link Progress}, is probed
- * until the logs match, then fed through a window. Whoever is silent gets one probe at a time, since Artery queues, and
- * later delivers, whatever is sent.
+ * Replicates the leader's log to the followers (§5.3). Each has a {@link Progress}, is probed until the logs match, and
+ * then gets entries through a window. A silent follower gets one probe at a time, because Artery queues all messages
+ * and delivers them later. On the hot path. Not thread-safe.
  *
- * <p>While a lost disk is replaced two lives of one node are members, and both are spoken to under its name: a majority
- * may need the old one if it comes back. What is said to the one reaches the other; since their messages are numbered
- * apart, nobody's answer is taken for the other's.
+ * <p>While a lost disk is being replaced, two incarnations of one node are members. Both are addressed by the node's
+ * name, because a quorum may need the old one if it returns. Either can receive the other's messages, so they use
+ * separate ranges of sequence numbers to keep their replies apart.
  */
 final class Replication {
-    /** The most bytes of entries in one message: Artery's frame is 256 KiB, and a larger message vanishes. */
+    /** The maximum size of the entries in one message. Artery drops messages above its frame size of 256 KiB. */
     static final long MESSAGE_BYTES = 128L << 10;
-    /** The most bytes of entries in a probe. */
+    /** The maximum size of the entries in a probe. */
     static final long PROBE_BYTES = 16L << 10;
-    /** After how many election time-outs without a pull a follower is no longer waited for. */
+    /** How long entries are retained for a follower that has stopped pulling a snapshot, in T. */
     static final long PULL_TIMEOUTS = 10;
-    /** After how many election time-outs without a word an idle follower is told the commit index again. */
+    /** The interval at which an idle follower is sent the commit index again, in T. */
     static final long REMINDER_TIMEOUTS = 2;
-    /** After how many election time-outs of silence a member that was removed is told no more. */
+    /** How long a removed member may be silent before replication to it stops, in T. */
     static final long LEAVING_TIMEOUTS = 10;
-    /** After how long commit news goes to an idle follower for which no read waits. */
+    /** The delay before a new commit index is sent to an idle follower on which no read waits. */
     static final long NEWS_NANOS = 10_000_000;
-    /** So far apart are the numbers of messages to two lives of one node; no leadership sends so many. */
-    static final long LIFE_SEQUENCES = 1L << 40;
+    /** The range of sequence numbers for each incarnation of a node. No leadership sends this many messages. */
+    static final long INCARNATION_SEQUENCES = 1L << 40;
 
     private final LogState state;
     private final long term;
     private final Epoch epoch;
     private final TreeMap<Peer, Progress> followers = new TreeMap<>();
-    /** By name: how many lives of its disk were spoken to. */
-    private final Map<String, Long> lives = new HashMap<>();
-    /** Whether nobody is reminded of anything, since Election would hear of it if somebody was restarted. */
-    private boolean dozing;
+    /** The number of incarnations tracked so far, by node name. */
+    private final Map<String, Long> incarnations = new HashMap<>();
+    /** Whether the group is quiescent. Idle followers are then sent nothing, because Election notices restarts. */
+    private boolean quiescent;
 
     Replication(LogState state, Epoch epoch, long now) {
         this.state = state;
         this.epoch = epoch;
         this.term = epoch.term();
-        // Who was removed by members that are not known to be committed may not know of it yet.
+        // A node whose removal is not known to be committed may not have learned of it yet.
         addFollowers(state.decidedMembers(), now);
         addFollowers(state.members(), now);
         sortOut();
     }
 
-    /** Other members are in force: who is new is probed, who is no member any more is fed until it knows that. */
+    /** Adopts a new configuration. Probes new members, and replicates to removed ones until they know. */
     void meet(long now) {
         List<Progress> met = addFollowers(state.members(), now);
         sortOut();
@@ -79,8 +79,8 @@ final class Replication {
         long next = state.tail().lastIndex() + 1;
         for (Peer peer : members.everyone().toList()) {
             if (!peer.node().equals(state.self().node()) && !followers.containsKey(peer)) {
-                long life = lives.merge(peer.node(), 1L, Long::sum) - 1;
-                Progress progress = new Progress(peer, next, life * LIFE_SEQUENCES, now);
+                long incarnation = incarnations.merge(peer.node(), 1L, Long::sum) - 1;
+                Progress progress = new Progress(peer, next, incarnation * INCARNATION_SEQUENCES, now);
                 followers.put(peer, progress);
                 met.add(progress);
             }
@@ -88,7 +88,7 @@ final class Replication {
         return met;
     }
 
-    /** Whoever was replaced by a new life of its disk is not told that it was removed: its name is another's. */
+    /** Marks removed followers. A replaced incarnation is dropped without notice, because its name is taken. */
     private void sortOut() {
         Members members = state.members();
         Set<String> names = new HashSet<>();
@@ -103,34 +103,34 @@ final class Replication {
         }
     }
 
-    /** Those who were removed, and know it or are silent, are forgotten. */
+    /** Forgets removed followers that know of their removal or are silent. */
     private void dismiss(long now) {
         followers.values().removeIf(progress -> progress.dismissed(LEAVING_TIMEOUTS * timeout(), now));
     }
 
-    /** What is known of a follower, or null if it is not spoken to. */
+    /** A follower's progress, or null if it is not tracked. */
     @Nullable
     Progress progress(Peer peer) {
         return followers.get(peer);
     }
 
-    /** How long a member has not answered; 0 if it is not spoken to. */
+    /** The time since a member's last reply; 0 if it is not tracked or the group is quiescent. */
     long silence(Peer peer, long now) {
         Progress progress = followers.get(peer);
-        return progress == null || dozing ? 0 : now - progress.heardAt();
+        return progress == null || quiescent ? 0 : now - progress.heardAt();
     }
 
-    /** The group dozes from now on, or is awake again. */
+    /** Records whether the group is quiescent. */
     void doze(boolean dozes, long now) {
-        if (dozing) {
-            followers.values().forEach(progress -> progress.excuse(now));
+        if (quiescent) {
+            followers.values().forEach(progress -> progress.resetSilence(now));
         }
-        dozing = dozes;
+        quiescent = dozes;
     }
 
     /**
-     * Whether a member is there: it has spoken in this term, and not long ago. An idle one is asked each two T, and
-     * none while the group dozes: Election would hear it if one was not there.
+     * Whether a member has replied recently in this term. An idle one is contacted every 2 T, but not while the group
+     * is quiescent, when Election notices missing nodes.
      */
     boolean answers(Peer peer, long now) {
         Progress progress = followers.get(peer);
@@ -140,14 +140,14 @@ final class Replication {
                 && silence(peer, now) < LearnerCatchUp.READY_TIMEOUTS * timeout();
     }
 
-    /** What is committed is told to all at once. */
+    /** Sends the commit index to all followers immediately. */
     void tellAll(long now) {
         for (Progress progress : followers.values()) {
             hurry(progress, now);
         }
     }
 
-    /** The log is about to grow: whoever holds all of it falls behind from now on. */
+    /** Called before the log grows, to record that caught-up followers fall behind. */
     void growing(long now) {
         for (Progress progress : followers.values()) {
             if (progress.match() >= state.tail().lastIndex()) {
@@ -156,7 +156,7 @@ final class Replication {
         }
     }
 
-    /** Visits the members that are spoken to: of two lives of one node the one that was heard last. */
+    /** Visits the other members. Of two incarnations of one node, it visits the one that replied last. */
     void each(Consumer<Progress> action) {
         TreeMap<String, Progress> latest = new TreeMap<>();
         for (Progress progress : followers.values()) {
@@ -170,7 +170,7 @@ final class Replication {
         latest.values().forEach(action);
     }
 
-    /** Up to where this peer counts; 0 for a stranger, and for another incarnation of a member's node. */
+    /** The index up to which this peer counts toward the quorum; 0 for an unknown node or incarnation. */
     long counted(Peer peer) {
         Progress progress = followers.get(peer);
         return progress == null ? 0 : progress.counted();
@@ -184,7 +184,7 @@ final class Replication {
         if (message.matched() > state.tail().lastIndex()) {
             damaged(
                     progress,
-                    "acknowledges " + message.matched() + ", behind the end "
+                    "acknowledges " + message.matched() + ", which is after the end of the log at "
                             + state.tail().last(),
                     now);
             return;
@@ -200,7 +200,7 @@ final class Replication {
         }
         progress.heard(now);
         if (progress.state() == Progress.State.SNAPSHOTTING) {
-            // It says where it is. It may have come so far by a snapshot of another leader that entries will do.
+            // The hint is the follower's position. After another leader's snapshot, entries may be enough for it.
             if (state.tail().holds(message.hint())) {
                 progress.probeFrom(message.hint().index() + 1);
                 probe(progress, true, now);
@@ -249,7 +249,7 @@ final class Replication {
         state.emit(new Effect.Send(to.node(), new LogRpc.LineageIs(term, 0, lineage, state.hasLineage())));
     }
 
-    /** A read waits on this node: commit news goes there now rather than soon. */
+    /** Sends the commit index to this node immediately, because a read is waiting there. */
     void hurryNews(String node, long now) {
         for (Progress progress : followers.values()) {
             if (progress.peer().node().equals(node)) {
@@ -266,7 +266,7 @@ final class Replication {
         }
     }
 
-    /** Begins: "nextIndex[], initialized to leader last log index + 1" (figure 2). */
+    /** Starts replication: "nextIndex[], initialized to leader last log index + 1" (figure 2). */
     void probeAll(long now) {
         for (Progress progress : followers.values()) {
             probe(progress, true, now);
@@ -279,7 +279,7 @@ final class Replication {
         }
     }
 
-    /** A follower pulls a snapshot of this node: the entries behind it must stay until it has them. */
+    /** Records that a follower is pulling a snapshot, so that the entries after it are retained. */
     void pulled(Peer peer, long snapshot, long now) {
         Progress progress = followers.get(peer);
         if (progress != null) {
@@ -287,7 +287,7 @@ final class Replication {
         }
     }
 
-    /** The index that the base must not pass, since a follower is on the way there. */
+    /** The index that compaction must not pass, because a follower needs the entries after it. */
     long pin(long now) {
         long pin = CompactedPrefix.NO_PIN;
         for (Progress progress : followers.values()) {
@@ -324,7 +324,7 @@ final class Replication {
     }
 
     private long reminderAt(Progress progress) {
-        return dozing ? Deadline.NEVER : progress.reminderAt(REMINDER_TIMEOUTS * timeout());
+        return quiescent ? Deadline.NEVER : progress.reminderAt(REMINDER_TIMEOUTS * timeout());
     }
 
     private void again(Progress progress, long now) {
@@ -336,7 +336,7 @@ final class Replication {
             if (offer(progress, EntryId.NONE, now)) {
                 return;
             }
-            // What was offered can no longer be read: it is asked where it is until there is another one.
+            // The offered snapshot is no longer readable, so probe the follower until there is another.
             progress.probeFrom(state.tail().base().index() + 1);
         } else if (progress.state() == Progress.State.REPLICATING) {
             progress.probeFrom(progress.match() + 1);
@@ -354,15 +354,15 @@ final class Replication {
             return true;
         }
         if (progress.report()) {
-            // Asking again at once would ask for ever: it is probed at its interval.
-            state.emit(new Effect.Warn(progress.peer() + " needs entries that this node no longer has: it ends at "
-                    + end + ", the log here begins behind " + state.tail().base()
-                    + ". It has to wait until this node, or another leader, has a snapshot again."));
+            // An immediate retry would loop forever, so leave it to the probe timer.
+            state.emit(new Effect.Warn(progress.peer() + " needs entries that this node no longer has: its log ends at "
+                    + end + ", and this node's log begins after " + state.tail().base()
+                    + ". It must wait until this node or another leader has a snapshot again."));
         }
         return false;
     }
 
-    /** What it needs next may be gone by now: asked at the base, it says whether it needs a snapshot. */
+    /** Probes at the base if the next entry has been compacted. The reply shows whether a snapshot is needed. */
     private boolean overtaken(Progress progress) {
         boolean gone = progress.next() <= state.tail().base().index();
         if (gone) {
@@ -371,7 +371,7 @@ final class Replication {
         return gone;
     }
 
-    /** Sends what there is room for: entries, or news of the commit index. */
+    /** Sends as many entries as the window allows, or else a new commit index. */
     private void feed(Progress progress, long now) {
         LogTail tail = state.tail();
         if (progress.windowOpen() && overtaken(progress)) {
@@ -394,7 +394,7 @@ final class Replication {
         }
     }
 
-    /** A peer that has just spoken is sent a small batch with the question; a silent one the question alone. */
+    /** Sends a probe, with a small batch of entries if the peer has just replied. */
     private void probe(Progress progress, boolean spoke, long now) {
         overtaken(progress);
         List<Entry> entries = List.of();
@@ -418,8 +418,9 @@ final class Replication {
         progress.damaged();
         state.emit(new Effect.Send(progress.peer().node(), progress.distrusted(term, now)));
         state.emit(new Effect.Warn(progress.peer() + " " + what + " in term " + term
-                + ". Its disk was restored or damaged; it is neither fed nor counted until the next term."
-                + " Stop it, empty its data folder and let it join anew."));
+                + ". Its disk was restored or corrupted, so it is excluded from replication and the quorum until the"
+                + " next term. Stop it, empty its data directory, start it again, and call members().replace with its"
+                + " name."));
     }
 
     private long timeout() {

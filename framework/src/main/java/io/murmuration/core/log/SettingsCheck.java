@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Mutable. Finds members whose timing settings differ from the leader's. A lease is safe only if every voter waits as
- * long as the leader assumes, so leases are suspended while any member differs.
+ * Finds members whose timing settings differ from the leader's. A lease is safe only if every voter waits as long as
+ * the leader assumes, so leases are suspended while any member differs. Not thread-safe.
  */
 final class SettingsCheck {
 

@@ -14,17 +14,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is to belong to the group when an order is done, by names. It depends on nothing but the order and the members
- * that it is given to, so that the same order given twice has the same goal.
+ * The membership that an admin request asks for, by node name. It depends only on the request and the original
+ * configuration, so a repeated request has the same target.
  *
- * @param what the order in words, after "to"
- * @param voters who is to vote
- * @param joining whose incarnation has to be learned first: those who do not vote yet, and who has lost its disk
- * @param learners which of the present learners stay learners
+ * @param what the request in words, such as "add n4"
+ * @param voters the future voters
+ * @param joining the nodes whose incarnation is needed first: new voters, and a voter that has lost its disk
+ * @param learners the current learners that remain learners
  */
 record TargetConfiguration(
         String what, SortedSet<String> voters, SortedSet<String> joining, SortedSet<String> learners) {
-    /** The goal of an order about members, or null if it is about something else. */
+    /** The target of a membership request, or null for another kind of request. */
     @Nullable
     static TargetConfiguration of(Order order, Members origin) {
         SortedSet<String> voting = names(origin.voters());
@@ -58,32 +58,33 @@ record TargetConfiguration(
         return null;
     }
 
-    /** Why this cannot be ordered, or null. */
+    /** Why the request is invalid, or null. */
     @Nullable
     String wrong(Order order) {
         if (voters.isEmpty()) {
-            return "Nobody would be left to vote; name at least one node that stays. To end the group, delete it.";
+            return "The request would remove all voters. Keep at least one, or delete the group.";
         }
         if (order instanceof ReplaceMember replace && !voters.contains(replace.node())) {
-            return replace.node() + " is no voter of this group, so there is nothing to replace; the voters are "
-                    + list(voters) + ". To let it in, order it to be added.";
+            return replace.node() + " is not a voter of this group, so there is nothing to replace; the voters are "
+                    + list(voters) + ". Add it instead.";
         }
         return null;
     }
 
-    /** Whether an order wants somebody out who is only joining. */
+    /** Whether a request removes a node that is still joining. */
     boolean isUndoneBy(Order order) {
         return order instanceof RemoveMembers remove
                 && remove.nodes().stream().anyMatch(node -> joining.contains(node));
     }
 
-    /** Why another order is not taken while this is being done; it can be withdrawn until it is decided. */
+    /** The message that declines another request during this change, with how to cancel it if that is possible. */
     String busy(boolean decided) {
-        return "One change at a time: the order to " + what + " is being done; order again when it is settled."
-                + (decided || joining.isEmpty() ? "" : " To withdraw it, order the removal of " + list(joining) + ".");
+        return "Another membership change is in progress: the request to " + what + " has not completed. Retry when"
+                + " it has."
+                + (decided || joining.isEmpty() ? "" : " To cancel it, remove " + list(joining) + ".");
     }
 
-    /** Whether two orders want the same. */
+    /** Whether two requests have the same target. */
     boolean same(TargetConfiguration other) {
         return voters.equals(other.voters) && joining.equals(other.joining) && learners.equals(other.learners);
     }

@@ -63,9 +63,9 @@ class DurabilityTrackerTest {
     void stopsWhenTheStoreIsSilentForAMinute() {
         long start = Long.MAX_VALUE - 5;
         durability.begin(5, 5, start);
-        long end = start + DurabilityTracker.PATIENCE_NANOS;
+        long end = start + DurabilityTracker.WRITE_TIMEOUT_NANOS;
 
-        assertThat(durability.patienceEnds()).isEqualTo(end);
+        assertThat(durability.writeDeadline()).isEqualTo(end);
         assertThatCode(() -> durability.check(end - 1)).doesNotThrowAnyException();
         assertThatThrownBy(() -> durability.check(end))
                 .isInstanceOf(IllegalStateException.class)
@@ -75,10 +75,10 @@ class DurabilityTrackerTest {
     @Test
     void givesTheStoreItsTimeAnewAfterThisProcessStoodStill() {
         durability.begin(5, 5, 0);
-        long late = DurabilityTracker.PATIENCE_NANOS + 2_000_000_000L;
+        long late = DurabilityTracker.WRITE_TIMEOUT_NANOS + 2_000_000_000L;
 
         assertThatCode(() -> durability.check(late)).doesNotThrowAnyException();
 
-        assertThat(durability.patienceEnds()).isEqualTo(late + DurabilityTracker.PATIENCE_NANOS);
+        assertThat(durability.writeDeadline()).isEqualTo(late + DurabilityTracker.WRITE_TIMEOUT_NANOS);
     }
 }

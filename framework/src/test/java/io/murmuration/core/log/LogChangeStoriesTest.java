@@ -211,11 +211,10 @@ class LogChangeStoriesTest {
         rig.passes(Logs.T.multipliedBy(5), () -> rig.acks("a", "b"));
 
         assertThat(first)
-                .isEqualTo(new Ruling.Underway(
-                        "Waits until a majority of those who are to vote answers; these do not: c, d."));
-        String why =
-                "Of c, d, l, who are to vote, these do not answer: c, d. Without a majority of them the group would"
-                        + " stand still: start them, or name others, then order again.";
+                .isEqualTo(
+                        new Ruling.Underway("Waiting for a majority of the new voters to answer; unreachable: c, d."));
+        String why = "The new voters would be c, d, l, but these are unreachable: c, d. The group would have no quorum."
+                + " Start them or choose other nodes, then retry.";
         assertThat(rig.rulings()).endsWith(new Ruling.Declined(why));
         assertThat(rig.history()).isEmpty();
     }

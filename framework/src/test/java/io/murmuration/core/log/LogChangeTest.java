@@ -107,7 +107,7 @@ class LogChangeTest {
         rig.acks("a");
         Ruling later = rig.orders(new RemoveMembers(List.of("b")));
 
-        assertThat(ruling).isEqualTo(new Underway("The leader waits for the first commit of this term."));
+        assertThat(ruling).isEqualTo(new Underway("The leader is waiting for the first commit of this term."));
         assertThat(before).isEmpty();
         assertThat(later).isInstanceOf(Underway.class);
         assertThat(rig.inForce().joint()).isTrue();
@@ -137,7 +137,7 @@ class LogChangeTest {
 
         assertThat(ruling)
                 .isInstanceOfSatisfying(
-                        Declined.class, declined -> assertThat(declined.why()).contains("Nobody would be left"));
+                        Declined.class, declined -> assertThat(declined.why()).contains("would remove all voters"));
         assertThat(rig.history()).isEmpty();
     }
 
@@ -150,7 +150,7 @@ class LogChangeTest {
         assertThat(ruling)
                 .isInstanceOfSatisfying(
                         Declined.class,
-                        declined -> assertThat(declined.why()).contains("c is no voter", "order it to be added"));
+                        declined -> assertThat(declined.why()).contains("c is not a voter", "Add it instead"));
     }
 
     @Test
@@ -169,7 +169,8 @@ class LogChangeTest {
                 .isInstanceOfSatisfying(
                         Declined.class,
                         declined -> assertThat(declined.why())
-                                .startsWith("One change at a time: the order to add c is being done"));
+                                .startsWith("Another membership change is in progress: the request to add c has not"
+                                        + " completed"));
         assertThat(same).isInstanceOf(Underway.class);
         assertThat(rig.rulings()).endsWith(new Settled(rig.inForce()), new Settled(rig.inForce()));
     }
@@ -209,8 +210,8 @@ class LogChangeTest {
         assertThat(rig.rulings().get(rig.rulings().size() - 1))
                 .isInstanceOfSatisfying(
                         Declined.class,
-                        declined ->
-                                assertThat(declined.why()).contains("c does not answer", "start it with this group"));
+                        declined -> assertThat(declined.why())
+                                .contains("c did not answer the request to" + " join", "Start this group there"));
         assertThat(rig.history()).isEmpty();
     }
 
@@ -230,8 +231,8 @@ class LogChangeTest {
                 .isInstanceOfSatisfying(
                         Declined.class,
                         declined -> assertThat(declined.why())
-                                .contains("c belongs to another group", "empty its data folder")
-                                .endsWith("Then order again."));
+                                .contains("c belongs to another group", "empty its data directory")
+                                .endsWith("Then retry."));
     }
 
     @Test
@@ -247,12 +248,11 @@ class LogChangeTest {
 
         assertThat(other)
                 .isInstanceOfSatisfying(
-                        Declined.class,
-                        declined -> assertThat(declined.why()).endsWith("To withdraw it, order the removal of c."));
+                        Declined.class, declined -> assertThat(declined.why()).endsWith("To cancel it, remove c."));
         assertThat(withdrawn)
                 .endsWith(
-                        new Declined("It was withdrawn by the order to remove c."),
-                        new Underway("The order to add c is withdrawn first."));
+                        new Declined("The change was canceled by the request to remove c."),
+                        new Underway("The request to add c is being canceled first."));
         assertThat(rig.rulings()).endsWith(new Settled(THREE));
         assertThat(rig.orders(new AddMembers(List.of("x")))).isInstanceOf(Underway.class);
     }
@@ -271,7 +271,7 @@ class LogChangeTest {
 
         assertThat(early).as("the learner is not committed yet").isInstanceOf(Underway.class);
         assertThat(told).isFalse();
-        assertThat(rig.rulings()).endsWith(new Declined("It was withdrawn by the order to remove c."));
+        assertThat(rig.rulings()).endsWith(new Declined("The change was canceled by the request to remove c."));
         assertThat(rig.inForce()).isEqualTo(THREE);
     }
 
@@ -292,7 +292,8 @@ class LogChangeTest {
 
         assertThat(late)
                 .isInstanceOfSatisfying(
-                        Declined.class, declined -> assertThat(declined.why()).endsWith("again when it is settled."));
+                        Declined.class,
+                        declined -> assertThat(declined.why()).endsWith("has not completed. Retry" + " when it has."));
         assertThat(rig.rulings()).endsWith(new Settled(members("a", "b", "c", "l")));
     }
 
@@ -415,7 +416,7 @@ class LogChangeTest {
         assertThat(later)
                 .isInstanceOfSatisfying(
                         Underway.class,
-                        underway -> assertThat(underway.how()).startsWith("Another change is finished first"));
+                        underway -> assertThat(underway.how()).startsWith("Another change must finish first"));
     }
 
     /** The bug of 2015 again: that the joint members are committed is no reason to go on before the own no-op is. */
@@ -749,9 +750,9 @@ class LogChangeTest {
         rig.acks("c");
         String joint = rig.log.members().change();
 
-        assertThat(asking).isEqualTo("To add c: Waits for an answer of c; it must run with this group.");
-        assertThat(pending).isEqualTo("To add c: Waits until a majority of the members (a, b, l) holds index 2.");
-        assertThat(catching).contains("Waits until the learners have caught up: c#", "is invited");
-        assertThat(joint).contains("a majority of the new members (a, b, c, l) and one of the old (a, b, l)");
+        assertThat(asking).isEqualTo("To add c: Waiting for a reply from c, which must start this group.");
+        assertThat(pending).isEqualTo("To add c: Waiting for a majority of the members (a, b, l) to store index 2.");
+        assertThat(catching).contains("Waiting for the learners to catch up: c#", "is invited");
+        assertThat(joint).contains("a majority of the new members (a, b, c, l) and a majority of the old (a, b, l)");
     }
 }

@@ -65,7 +65,7 @@ class LogFollowerTest {
         said.add(log.view(0).apart());
         log.applied(5);
 
-        assertThat(said).allMatch(why -> why.startsWith("This node was started and has not caught up yet"));
+        assertThat(said).allMatch(why -> why.startsWith("This node has not caught up yet since it started"));
         assertThat(said.get(3)).contains("its log ends at 5, and it has applied 4");
         assertThat(log.view(0).apart()).isNull();
         log.fence(4, 2, 0);
@@ -80,7 +80,7 @@ class LogFollowerTest {
         log.receive(peer("l"), append(3, 1, NONE, entries(1, 3), 1), 0);
         log.applied(1);
 
-        assertThat(log.view(0).apart()).startsWith("This node receives the log and does not vote");
+        assertThat(log.view(0).apart()).startsWith("This node is a learner: it receives the log");
     }
 
     @Test
@@ -363,7 +363,7 @@ class LogFollowerTest {
         List<Effect> promoted = log.receive(peer("l"), append(1, 2, id(1, 1), List.of(voting), 1), 0);
 
         assertThat(fenced.mayStand()).isFalse();
-        assertThat(outside).contains("waits to be added");
+        assertThat(outside).contains("is waiting to be added");
         assertThat(one(learned, Effect.MembersChanged.class).mayStand()).isFalse();
         assertThat(one(promoted, Effect.MembersChanged.class).mayStand()).isTrue();
     }

@@ -158,8 +158,8 @@ class LogHandOverTest {
 
             assertThat(effects).hasSize(1);
             assertThat(((Ruling.Declined) ruling(effects)).why())
-                    .isEqualTo(nobody + " does not vote in this group, so it cannot lead. Name one of [a, l], or add it"
-                            + " to the members first.");
+                    .isEqualTo(nobody + " is not a voter of this group, so it cannot become leader. Choose one of [a,"
+                            + " l], or add it to the members first.");
         }
     }
 
@@ -243,8 +243,8 @@ class LogHandOverTest {
         assertThat(all(early, Effect.HandOver.class)).isEmpty();
         assertThat(all(late, Effect.HandOver.class)).containsExactly(GIVEN_UP);
         assertThat(((Ruling.Declined) ruling(late)).why())
-                .isEqualTo("a did not take over within the election time-out (500 ms); l leads on. Look at that node's"
-                        + " disk and network, or name another.");
+                .isEqualTo("a did not take over within the election timeout (500 ms); l remains the leader. Check the"
+                        + " target's disk and network, or choose another node.");
         assertThat(one(late, Effect.Write.class).appended().entries()).hasSize(1);
     }
 
@@ -257,7 +257,7 @@ class LogHandOverTest {
 
         List<Effect> late = log.wake(T);
 
-        assertThat(((Ruling.Declined) ruling(late)).why()).startsWith("a did not come level within");
+        assertThat(((Ruling.Declined) ruling(late)).why()).startsWith("a did not catch up within");
         assertThat(all(late, Effect.HandOver.class)).containsExactly(GIVEN_UP);
     }
 
@@ -301,10 +301,10 @@ class LogHandOverTest {
         Ruling other = ruling(ordered("b"));
         List<Effect> otherChoice = chosen("b");
 
-        assertThat(same).isEqualTo(new Ruling.Underway("a is level and was told to campaign."));
+        assertThat(same).isEqualTo(new Ruling.Underway("a has caught up and was told to campaign."));
         assertThat(best).isEqualTo(same);
         assertThat(((Ruling.Declined) other).why())
-                .isEqualTo("One hand-over at a time: leadership is being handed to a; order again when that is over.");
+                .isEqualTo("A leadership transfer to a is already in progress. Retry when it has finished.");
         assertThat(otherChoice).isEmpty();
     }
 
@@ -316,7 +316,7 @@ class LogHandOverTest {
         List<Effect> effects = chosen("b");
         List<Effect> next = flushed(1, 1);
 
-        assertThat(((Ruling.Underway) ruling(effects)).how()).startsWith("b lacks what lies behind 0");
+        assertThat(((Ruling.Underway) ruling(effects)).how()).startsWith("b lacks the entries after index 0");
         assertThat(all(effects, Effect.HandOver.class)).containsExactly(GIVEN_UP);
         assertThat(all(next, Effect.Write.class)).hasSize(1);
     }
@@ -350,7 +350,7 @@ class LogHandOverTest {
         List<Effect> effects = chosen("a");
 
         assertThat(((Ruling.Declined) ruling(effects)).why())
-                .isEqualTo("a is not sent the log at present, so it cannot lead. Name another.");
+                .isEqualTo("a is not receiving the log, so it cannot become leader. Choose another node.");
     }
 
     @Test

@@ -453,7 +453,8 @@ class LogLeaderTest {
     void stopsWhenTheStoreIsSilentForAMinute() {
         ReplicatedLog log = leader(3, List.of(), first);
 
-        assertThatThrownBy(() -> log.wake(DurabilityTracker.PATIENCE_NANOS)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> log.wake(DurabilityTracker.WRITE_TIMEOUT_NANOS))
+                .isInstanceOf(IllegalStateException.class);
     }
 
     /** Entry 1 is committed with b's help, and both followers are idle. */

@@ -200,7 +200,7 @@ class LogReplicationTest {
         log.receive(peer("l"), new Distrusted(3, 4, peer("f").incarnation(), 1_200), 0);
 
         assertThat(log.view(0).apart())
-                .startsWith("l, which leads term 3, neither feeds nor counts this node")
+                .startsWith("l, the leader of term 3, excludes this node from replication and the quorum")
                 .contains("acknowledged up to index 1,200", "members().replace(\"f\")");
         log.fence(4, 2, 0);
         assertThat(String.valueOf(log.view(0).apart())).doesNotContain("acknowledged");
