@@ -213,7 +213,7 @@ final class LogState {
         long from = entries.get(0).index();
         if (from <= commit) {
             throw new InvariantViolation("Nothing at or below the commit index " + commit
-                    + " may be removed, but a truncation starts" + " at " + from + ".");
+                    + " may be removed, but a truncation starts at " + from + ".");
         }
         tail.truncate(from);
         ConfigurationHistory.Since before = members.latest();
@@ -253,7 +253,7 @@ final class LogState {
     void commitTo(long index) {
         if (index < commit || index > tail.lastIndex()) {
             throw new InvariantViolation("Commit index " + index + " is below " + commit + " or after the end "
-                    + tail.last() + " of the" + " log.");
+                    + tail.last() + " of the log.");
         }
         ConfigurationHistory.Since latest = members.latest();
         boolean settles = latest.index() > commit;

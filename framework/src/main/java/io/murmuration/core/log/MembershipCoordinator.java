@@ -142,7 +142,7 @@ final class MembershipCoordinator {
             return new Underway(
                     left
                             ? "The leader was removed and is transferring leadership."
-                            : "Another change must finish" + " first. " + how());
+                            : "Another change must finish first. " + how());
         }
         TargetConfiguration goal =
                 TargetConfiguration.of(message.order(), current == null ? state.members() : current.origin);

@@ -196,7 +196,7 @@ final class PackedEntries {
             return chunk.get(id, place);
         }
         return Objects.requireNonNull(
-                others.get(id.index()), "an entry without packed bytes must be stored as an" + " object");
+                others.get(id.index()), "an entry without packed bytes must be stored as an object");
     }
 
     /** {@link Entry#size} of one entry. */

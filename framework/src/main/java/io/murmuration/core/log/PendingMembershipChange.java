@@ -209,7 +209,7 @@ final class PendingMembershipChange {
         return members.voters().stream()
                 .filter(peer -> peer.node().equals(name))
                 .findFirst()
-                .orElseThrow(() ->
-                        new InvariantViolation(name + " must remain a voter, but is not a voter" + " in " + members));
+                .orElseThrow(
+                        () -> new InvariantViolation(name + " must remain a voter, but is not a voter in " + members));
     }
 }

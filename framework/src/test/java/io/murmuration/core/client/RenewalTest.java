@@ -185,8 +185,8 @@ class RenewalTest {
         assertThat(fail.failure()).isEqualTo(Failure.SESSION_ENDED);
         assertThat(fail.sentence())
                 .contains("The deadline passed before")
-                .contains("Session 40")
-                .contains("serial 2 was refused and not applied")
+                .contains("session 40 with group bank had ended")
+                .contains("command 2 was refused and not applied")
                 .contains("Retry; a new session");
     }
 

@@ -211,7 +211,7 @@ class LogChangeTest {
                 .isInstanceOfSatisfying(
                         Declined.class,
                         declined -> assertThat(declined.why())
-                                .contains("c did not answer the request to" + " join", "Start this group there"));
+                                .contains("c did not answer the request to join", "Start this group there"));
         assertThat(rig.history()).isEmpty();
     }
 
@@ -293,7 +293,7 @@ class LogChangeTest {
         assertThat(late)
                 .isInstanceOfSatisfying(
                         Declined.class,
-                        declined -> assertThat(declined.why()).endsWith("has not completed. Retry" + " when it has."));
+                        declined -> assertThat(declined.why()).endsWith("has not completed. Retry when it has."));
         assertThat(rig.rulings()).endsWith(new Settled(members("a", "b", "c", "l")));
     }
 
