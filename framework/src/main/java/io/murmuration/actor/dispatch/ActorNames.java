@@ -1,6 +1,9 @@
 package io.murmuration.actor.dispatch;
 
-/** Names of the actors that an {@link EventLoop} runs first. They are part of remote paths, so they never change. */
+/**
+ * Names the actors that an {@link EventLoop} runs with priority. The names are part of remote paths, so they never
+ * change.
+ */
 public final class ActorNames {
     /** A replica's election actor, below its group. */
     public static final String ELECTION = "election-behind";

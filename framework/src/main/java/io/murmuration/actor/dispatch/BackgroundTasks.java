@@ -5,28 +5,28 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Runs long work of an actor on other threads, and what follows from it on the actor's own. Thread-safe. */
+/** Runs an actor's long-running work on other threads, and its continuation on the actor's thread. Thread-safe. */
 public final class BackgroundTasks {
     private final Executor threads;
-    private final Consumer<Runnable> back;
+    private final Consumer<Runnable> onActor;
 
     /**
-     * For one actor.
+     * Creates the task runner of one actor.
      *
-     * @param threads where the work is done
-     * @param back has the actor run something; callable on any thread
+     * @param threads runs the work
+     * @param onActor runs a continuation on the actor's thread; callable from any thread
      */
-    public BackgroundTasks(Executor threads, Consumer<Runnable> back) {
+    public BackgroundTasks(Executor threads, Consumer<Runnable> onActor) {
         this.threads = threads;
-        this.back = back;
+        this.onActor = onActor;
     }
 
     /**
-     * Begins. An error too is a failure of this work, not of the process: a class that is missing, or memory that could
-     * not be allocated for a large state, is not missed elsewhere.
+     * Starts a task. An {@link Error} fails only the task, not the process: a missing class, or a failed allocation for
+     * a large state, does not affect other work.
      *
-     * @param work done elsewhere; returns what then happens on the actor's thread
-     * @param failed given what the work threw, in its words; returns what then happens on the actor's thread
+     * @param work runs in the background and returns the continuation
+     * @param failed receives the message of what {@code work} threw and returns the continuation
      */
     public void run(Supplier<Runnable> work, Function<String, Runnable> failed) {
         threads.execute(() -> {
@@ -36,7 +36,7 @@ public final class BackgroundTasks {
             } catch (RuntimeException | Error e) {
                 next = failed.apply(e.getMessage() == null ? e.toString() : e.getMessage());
             }
-            back.accept(next);
+            onActor.accept(next);
         });
     }
 }

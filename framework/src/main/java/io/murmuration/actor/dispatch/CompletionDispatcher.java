@@ -12,29 +12,29 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells callers what has become of what they asked, several at once, as a task of its own: their code may do what it
- * likes, and also wait for what another one is told. Mutable, of one thread at a time.
+ * Completes callers' results in batches, each as a separate task. A caller's continuation may block, even on another
+ * result of the same batch. Not thread-safe.
  */
 public final class CompletionDispatcher {
-    private final Executor elsewhere;
+    private final Executor fallback;
     private final Executor executor;
     private List<Runnable> decided = new ArrayList<>();
 
     /**
-     * Begins.
+     * Creates a dispatcher.
      *
-     * @param elsewhere runs callers' code that takes long
+     * @param fallback runs slow continuations
      */
-    public CompletionDispatcher(Executor elsewhere) {
-        this(elsewhere, new UserCodeExecutor(elsewhere));
+    public CompletionDispatcher(Executor fallback) {
+        this(fallback, new UserCodeExecutor(fallback));
     }
 
-    /** {@return threads for callers' code that takes long, which nothing else needs} */
+    /** {@return the pool that is reserved for callers' slow continuations} */
     public static Executor threads(ActorSystem<?> system) {
         return system.dispatchers().lookup(DispatcherSelector.fromConfig("murmuration.callers-dispatcher"));
     }
 
-    /** {@return the same threads, or the submitting one once they have been shut down} */
+    /** {@return an executor that uses the pool, or the submitting thread once the pool has been shut down} */
     public static Executor orInline(Executor threads) {
         return task -> {
             try {
@@ -45,17 +45,20 @@ public final class CompletionDispatcher {
         };
     }
 
-    private CompletionDispatcher(Executor elsewhere, Executor executor) {
-        this.elsewhere = elsewhere;
+    private CompletionDispatcher(Executor fallback, Executor executor) {
+        this.fallback = fallback;
         this.executor = executor;
     }
 
-    /** The same for what is decided on another thread. */
+    /** Creates a dispatcher with the same executors, for use by another thread. */
     public CompletionDispatcher forAnotherThread() {
-        return new CompletionDispatcher(elsewhere, executor);
+        return new CompletionDispatcher(fallback, executor);
     }
 
-    /** It is decided what this caller is told. */
+    /**
+     * Claims a result and queues its completion for the next {@link #tell}. Ignores one that is null or already
+     * claimed.
+     */
     public void decided(@Nullable PendingResult caller, Consumer<PendingResult.Claim> outcome) {
         PendingResult.Claim claim = caller == null ? null : caller.claim();
         if (claim != null) {
@@ -68,7 +71,7 @@ public final class CompletionDispatcher {
         decided.add(task);
     }
 
-    /** Nobody else completes what has been claimed. */
+    /** Fails the result if {@code outcome} throws, because only the claimant can complete it. */
     private static void tell(PendingResult.Claim claim, Consumer<PendingResult.Claim> outcome) {
         try {
             outcome.accept(claim);
@@ -80,55 +83,55 @@ public final class CompletionDispatcher {
         }
     }
 
-    /** Tells them. */
+    /** Submits the queued completions as one batch. */
     public void tell() {
         if (decided.isEmpty()) {
             return;
         }
-        Telling telling = new Telling(decided);
+        Batch batch = new Batch(decided);
         decided = new ArrayList<>();
         try {
-            executor.execute(telling);
+            executor.execute(batch);
         } catch (RejectedExecutionException ended) {
-            telling.run();
+            batch.run();
         }
     }
 
     /**
-     * Tells each of them once, however many threads run it. While the code of one of them runs there is another thread
-     * for the rest: a {@link EventLoop} sees to that itself.
+     * Runs each completion exactly once, however many threads take part. A blocked continuation never delays the rest:
+     * on a pool a helper is requested in advance, and on an {@link EventLoop} when the loop detects the stall.
      */
-    private final class Telling implements UserCodeExecutor.Shared {
+    private final class Batch implements UserCodeExecutor.Shared {
         private final List<Runnable> all;
         private final AtomicInteger next = new AtomicInteger();
-        private final AtomicBoolean helpIsComing = new AtomicBoolean();
+        private final AtomicBoolean helperRequested = new AtomicBoolean();
 
-        Telling(List<Runnable> all) {
+        Batch(List<Runnable> all) {
             this.all = all;
         }
 
         @Override
         public void run() {
-            boolean alone = EventLoop.current() == null;
+            boolean offLoop = EventLoop.current() == null;
             for (int i = next.getAndIncrement(); i < all.size(); i = next.getAndIncrement()) {
-                if (alone && i + 1 < all.size()) {
-                    heldUp();
+                if (offLoop && i + 1 < all.size()) {
+                    onStall();
                 }
                 all.get(i).run();
             }
         }
 
-        /** Or it might be. */
+        /** Requests a helper thread, unless one is already requested. */
         @Override
-        public void heldUp() {
-            if (helpIsComing.compareAndSet(false, true)) {
+        public void onStall() {
+            if (helperRequested.compareAndSet(false, true)) {
                 try {
-                    elsewhere.execute(() -> {
-                        helpIsComing.set(false);
+                    fallback.execute(() -> {
+                        helperRequested.set(false);
                         run();
                     });
                 } catch (RejectedExecutionException ended) {
-                    // Then this thread tells them all.
+                    // The pool has shut down, so the running thread completes the rest.
                 }
             }
         }

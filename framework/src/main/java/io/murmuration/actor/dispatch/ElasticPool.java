@@ -41,10 +41,10 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. It stops adding threads at {@link Settings#threadsMax}.
  */
 public final class ElasticPool extends AbstractExecutorService {
-    /** A pool that has grown returns to its configured size after so many checks without a stall. */
+    /** A pool that has grown returns to its configured size after this many checks without a stall. */
     static final int SHRINK_AFTER_CHECKS = 200;
 
-    /** Threads that together used less processor time between two checks are blocked. */
+    /** The threads count as blocked if together they used less CPU time than this between two checks. */
     private static final long BLOCKED_CPU_NANOS = 200_000;
 
     private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -113,7 +113,7 @@ public final class ElasticPool extends AbstractExecutorService {
         }
     }
 
-    /** Looks for a stall. Called at a fixed interval by a thread that runs no application code. */
+    /** Checks for a stall. Called at a fixed interval by a thread that runs no application code. */
     synchronized void check() {
         if (isShutdown()) {
             return;
@@ -151,7 +151,7 @@ public final class ElasticPool extends AbstractExecutorService {
         }
     }
 
-    /** On a thread of its own, since a log appender may block too. */
+    /** Logs from a separate thread, since a log appender may block too. */
     private void warn(int held, int added) {
         long now = System.nanoTime();
         if (now - warnedAt < WARN_EVERY_NANOS) {
@@ -248,7 +248,9 @@ public final class ElasticPool extends AbstractExecutorService {
             waiting.forEach(next::execute);
         }
 
-        /** Constant where the JVM does not measure it, so that a stall counts as blocking there. */
+        /**
+         * The workers' total CPU time. Constant if the JVM does not measure it, so that every stall counts as blocking.
+         */
         @SuppressWarnings("deprecation") // Thread.threadId needs Java 19
         long cpuNanos() {
             ThreadMXBean bean = ManagementFactory.getThreadMXBean();
@@ -261,7 +263,7 @@ public final class ElasticPool extends AbstractExecutorService {
         }
     }
 
-    /** Treats failures as Pekko's own pool does: the thread's handler decides whether the process goes on. */
+    /** Handles failures as Pekko's pool does: the thread's uncaught exception handler decides whether the JVM exits. */
     @SuppressWarnings("serial") // never serialized
     private final class Task extends RecursiveAction {
         private final Runnable work;
@@ -289,7 +291,7 @@ public final class ElasticPool extends AbstractExecutorService {
         }
     }
 
-    /** Made by Pekko for {@code executor = "io.murmuration.actor.dispatch.ElasticPool$Configurator"}. */
+    /** Instantiated by Pekko for {@code executor = "io.murmuration.actor.dispatch.ElasticPool$Configurator"}. */
     public static final class Configurator extends ExecutorServiceConfigurator {
         private final Config config;
         private final DispatcherPrerequisites prerequisites;
@@ -298,8 +300,8 @@ public final class ElasticPool extends AbstractExecutorService {
          * Reads the dispatcher's {@code elastic} section, and its size from the section that {@code elastic.sized-by}
          * names.
          *
-         * @param config the dispatcher's
-         * @param prerequisites the system's
+         * @param config the dispatcher's configuration
+         * @param prerequisites the ActorSystem's dispatcher prerequisites
          */
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);

@@ -21,55 +21,57 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One thread at a time that runs actors and waits for their sockets: what arrives is handled by the thread that read
- * it, where a pool would wake another one. A task that does not end keeps its thread and not the loop: at {@link #look}
- * the loop goes on with a new one.
+ * Runs actors and polls their sockets on one thread at a time, so the thread that reads a message also handles it. A
+ * stalled task keeps its thread but does not stop the loop: {@link #checkForStall} moves the loop to a new thread.
  */
 public final class EventLoop implements Executor {
-    /** Something that waits for a channel. */
+    /** Handles the readiness events of a channel. */
     @FunctionalInterface
     public interface Handler {
         /**
-         * The channel is ready, on the loop's thread.
+         * Called on the loop's thread when the channel is ready.
          *
-         * @param key what for
+         * @param key the selection key with the ready operations
          */
         void ready(SelectionKey key);
     }
 
     /**
-     * A task that may take long, and for which nothing else waits. What other nodes and disks wait for goes before it:
-     * they work while it runs.
+     * Application code, which may be slow and which nothing else waits for. Protocol tasks run first, so that other
+     * nodes and disks can work while it runs.
      */
-    interface Guest extends Runnable {
-        /** It has taken so long that the loop goes on without this thread; on another one. */
-        void outstayed();
+    interface UserTask extends Runnable {
+        /** Called on another thread when this task has stalled and the loop has abandoned its thread. */
+        void onStall();
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(EventLoop.class);
 
-    private static final ThreadLocal<Shift> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<Worker> CURRENT = new ThreadLocal<>();
 
-    /** So many tasks are run before the sockets are looked at again. */
-    private static final int TURN = 64;
+    /** The most tasks that run between two polls of the sockets. */
+    private static final int TASKS_PER_TURN = 64;
 
-    /** The same for guests, which take longer. */
-    private static final int GUESTS_TURN = 16;
+    /** The same limit for user tasks, which take longer. */
+    private static final int USER_TASKS_PER_TURN = 16;
 
     /**
-     * A guest that waits alone lets others go first for so many turns. Where several wait there are many groups, and
-     * what is brought to its end comes before what begins: commands that wait meanwhile go together.
+     * A lone user task yields to other tasks for up to this many turns. Several waiting user tasks indicate many
+     * groups, and do not yield: finishing work then comes before starting more, and commands that wait meanwhile are
+     * batched.
      */
-    private static final int TURNS_POLITE = 4;
+    private static final int YIELD_TURNS = 4;
 
-    /** A task that is seen so often while it waits for something is not waited for. */
-    private static final int LOOKS_WAITING = 3;
+    /** A blocked task counts as stalled after this many checks. */
+    private static final int STALL_CHECKS_BLOCKED = 3;
 
-    /** The same while it could go on: on a busy machine it may be waiting for a core, as another thread would. */
-    private static final int LOOKS_RUNNING = 10;
+    /**
+     * The limit for a runnable task. It is higher because the task may be waiting for a core, as a new thread would.
+     */
+    private static final int STALL_CHECKS_RUNNABLE = 10;
 
-    /** A loop that has nothing to do looks around so often. */
-    private static final long LOOK_MILLIS = 1_000;
+    /** The longest wait of an idle loop, and the interval of the {@link #eachSecond} tasks. */
+    private static final long TICK_MILLIS = 1_000;
 
     private final ThreadFactory threads;
 
@@ -82,28 +84,28 @@ public final class EventLoop implements Executor {
     private final Selector selector;
     private final Queue<Runnable> first = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final Queue<Guest> guests = new ConcurrentLinkedQueue<>();
+    private final Queue<UserTask> userTasks = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> ends = new ConcurrentLinkedQueue<>();
     private final List<Runnable> eachSecond = new CopyOnWriteArrayList<>();
     private final AtomicBoolean asleep = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean ended;
-    private volatile Shift shift;
+    private volatile Worker worker;
 
     /**
-     * Until when no guest is to run here, on the clock of {@link UserCodeExecutor}; null if none has ever held the loop
-     * up.
+     * The time, on the clock of {@link UserCodeExecutor}, until which no user task may run here. Null if none has
+     * stalled the loop.
      */
-    private volatile @Nullable Long guestsBarredUntil;
+    private volatile @Nullable Long userTasksBarredUntil;
 
-    // Of the loop's thread.
+    // Accessed only by the loop's thread.
     private long turns;
     private boolean behind;
-    private int turnsWithoutGuest;
+    private int turnsYielded;
 
-    // Of whoever looks.
+    // Accessed only by the thread that checks for stalls.
     private long seen;
-    private int looks;
+    private int stalledChecks;
 
     public EventLoop(ThreadFactory threads) throws IOException {
         this(threads, Long.MAX_VALUE);
@@ -113,37 +115,37 @@ public final class EventLoop implements Executor {
         this.turnNanos = turnNanos;
         this.threads = threads;
         this.selector = Selector.open();
-        this.shift = new Shift();
+        this.worker = new Worker();
     }
 
     public void start() {
-        shift.thread.start();
+        worker.thread.start();
     }
 
-    /** The loop whose thread this is; null on any other, and on one without which the loop has gone on. */
+    /** The loop that the current thread runs. Null on other threads, including one that its loop has abandoned. */
     public static @Nullable EventLoop current() {
-        Shift shift = CURRENT.get();
-        return shift == null || shift.step.get() == Shift.RELIEVED ? null : shift.loop();
+        Worker worker = CURRENT.get();
+        return worker == null || worker.step.get() == Worker.ABANDONED ? null : worker.loop();
     }
 
-    /** The same, and on such a thread the loop that has gone on without it. */
+    /** Like {@link #current}, but also returns the loop on a thread that the loop has abandoned. */
     public static @Nullable EventLoop home() {
-        Shift shift = CURRENT.get();
-        return shift == null ? null : shift.loop();
+        Worker worker = CURRENT.get();
+        return worker == null ? null : worker.loop();
     }
 
-    /** Runs the task on the loop's thread, on any thread. */
+    /** Queues a task for the loop's thread. Callable from any thread. */
     @Override
     public void execute(Runnable task) {
-        if (task instanceof Guest guest) {
-            guests.add(guest);
+        if (task instanceof UserTask userTask) {
+            userTasks.add(userTask);
         } else {
             tasks.add(task);
         }
         wake();
     }
 
-    /** The same, before all that is not said to be so urgent. */
+    /** Like {@link #execute}, but ahead of all ordinary tasks. */
     void executeFirst(Runnable task) {
         first.add(task);
         wake();
@@ -155,41 +157,41 @@ public final class EventLoop implements Executor {
         }
     }
 
-    /** Waits for the channel from now on; at the latest in a second, if another thread says so. */
+    /** Registers a channel. A registration from another thread takes effect within a second. */
     public SelectionKey register(SelectableChannel channel, int interest, Handler handler)
             throws ClosedChannelException {
         return channel.register(selector, interest, handler);
     }
 
     /**
-     * Runs the task before the loop waits, before a {@link Guest} runs, and after some tasks in any case: so that what
-     * many tasks do in the same way is done once for all of them.
+     * Runs a task before the loop waits, before a {@link UserTask} runs, and at the latest at the end of the turn. This
+     * lets many tasks share one action, such as a socket write.
      *
-     * @param task on the loop's thread
+     * @param task runs on the loop's thread
      */
     public void soon(Runnable task) {
         ends.add(task);
-        if (Thread.currentThread() != shift.thread) {
-            execute(() -> {}); // Another thread has gone on meanwhile, and may wait already.
+        if (Thread.currentThread() != worker.thread) {
+            execute(() -> {}); // The loop has moved to another thread, which may be asleep.
         }
     }
 
-    /** How often what was to be run {@link #soon} has been run. */
+    /** Counts the turns, each of which ends by running the tasks passed to {@link #soon}. */
     public long turns() {
         return turns;
     }
 
-    /** Whether its last turn was too short for all that waited. On the loop's thread. */
+    /** Whether the last turn ended at its task or time limit. Call on the loop's thread. */
     public boolean isBehind() {
         return behind;
     }
 
-    /** Runs the task each second or so, on the loop's thread. */
-    public void eachSecond(Runnable look) {
-        eachSecond.add(look);
+    /** Runs a task about once a second on the loop's thread. */
+    public void eachSecond(Runnable task) {
+        eachSecond.add(task);
     }
 
-    /** Runs what was to be run, and ends. */
+    /** Stops the loop after it has run the queued tasks. */
     public void end() {
         ended = true;
         selector.wakeup();
@@ -204,46 +206,47 @@ public final class EventLoop implements Executor {
     }
 
     /**
-     * Called each few milliseconds by one thread that is not the loop's: whether a task keeps it from going on. Nothing
-     * else that runs here can take long.
+     * Moves the loop to a new thread if a task has stalled it. Called every few milliseconds by one other thread. Only
+     * tasks are monitored, since nothing else on the loop can take long.
      */
-    void look() {
-        Shift now = shift;
+    void checkForStall() {
+        Worker now = worker;
         long step = now.step.get();
-        looks = step == seen && step % 2 == 1 ? looks + 1 : 0;
+        stalledChecks = step == seen && step % 2 == 1 ? stalledChecks + 1 : 0;
         seen = step;
-        if (looks >= LOOKS_WAITING
-                && (looks >= LOOKS_RUNNING || now.thread.getState() != Thread.State.RUNNABLE)
-                && now.step.compareAndSet(step, Shift.RELIEVED)) {
-            Runnable late = now.task;
+        if (stalledChecks >= STALL_CHECKS_BLOCKED
+                && (stalledChecks >= STALL_CHECKS_RUNNABLE || now.thread.getState() != Thread.State.RUNNABLE)
+                && now.step.compareAndSet(step, Worker.ABANDONED)) {
+            Runnable stalled = now.task;
             seen = 0;
-            shift = new Shift();
+            worker = new Worker();
             try {
-                // First, so that the new thread does not run the next guest.
-                if (late instanceof Guest guest) {
-                    guest.outstayed();
+                // Before the new thread starts, so that it does not run the next user task.
+                if (stalled instanceof UserTask userTask) {
+                    userTask.onStall();
                 }
             } finally {
-                shift.thread.start();
+                worker.thread.start();
             }
         }
     }
 
     /**
-     * A guest has held the loop up: others, of any group, would each do so in turn if they block for the same reason.
+     * Keeps user tasks of all groups off this loop after a stall. They may block for the same reason, and would stall
+     * it one after another.
      */
-    void barGuestsUntil(long nanos) {
-        guestsBarredUntil = nanos;
+    void barUserTasksUntil(long nanos) {
+        userTasksBarredUntil = nanos;
     }
 
-    boolean barsGuests(long nanos) {
-        Long until = guestsBarredUntil;
+    boolean barsUserTasks(long nanos) {
+        Long until = userTasksBarredUntil;
         return until != null && nanos - until < 0;
     }
 
-    /** Whether more waits to be run. */
+    /** Whether any task is queued. */
     boolean isBusy() {
-        return othersWait() || !guests.isEmpty();
+        return othersWait() || !userTasks.isEmpty();
     }
 
     private boolean othersWait() {
@@ -255,9 +258,9 @@ public final class EventLoop implements Executor {
         return urgent == null ? tasks.poll() : urgent;
     }
 
-    /** The time for which a thread is the loop's. */
-    private final class Shift implements Runnable {
-        private static final long RELIEVED = -1;
+    /** Runs the loop on one thread, until the loop ends or abandons that thread. */
+    private final class Worker implements Runnable {
+        private static final long ABANDONED = -1;
 
         private final Thread thread = threads.newThread(this);
         /** Odd while a task runs. */
@@ -268,7 +271,7 @@ public final class EventLoop implements Executor {
         @Override
         public void run() {
             CURRENT.set(this);
-            long looked = System.nanoTime();
+            long tickedAt = System.nanoTime();
             while (!ended || isBusy()) {
                 if (!turn()) {
                     return;
@@ -277,14 +280,14 @@ public final class EventLoop implements Executor {
                 try {
                     await();
                 } catch (IOException | ClosedSelectorException e) {
-                    LOG.error("A thread of murmuration.loops cannot wait for its connections", e);
+                    LOG.error("An event loop of murmuration.loops cannot poll its connections", e);
                 }
-                if (!receive()) {
+                if (!runUserTasks()) {
                     return;
                 }
                 long now = System.nanoTime();
-                if (now - looked >= TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS)) {
-                    looked = now;
+                if (now - tickedAt >= TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS)) {
+                    tickedAt = now;
                     eachSecond.forEach(EventLoop::runSafely);
                 }
             }
@@ -296,10 +299,10 @@ public final class EventLoop implements Executor {
             return EventLoop.this;
         }
 
-        /** Runs what waits, but for guests; false if this thread is not the loop's any more. */
+        /** Runs queued tasks other than user tasks. Returns false if the loop has abandoned this thread. */
         private boolean turn() {
             long began = System.nanoTime();
-            for (int i = 0; i < TURN && (i == 0 || System.nanoTime() - began < turnNanos); i++) {
+            for (int i = 0; i < TASKS_PER_TURN && (i == 0 || System.nanoTime() - began < turnNanos); i++) {
                 Runnable next = next();
                 if (next == null) {
                     behind = false;
@@ -314,20 +317,20 @@ public final class EventLoop implements Executor {
         }
 
         /**
-         * Runs guests if it is their turn, until something urgent comes; false if this thread is not the loop's any
-         * more.
+         * Runs user tasks if it is their turn, until an urgent task arrives. Returns false if the loop has abandoned
+         * this thread.
          */
-        private boolean receive() {
-            int waiting = guests.size();
-            if (waiting == 0 || (waiting == 1 && othersWait() && ++turnsWithoutGuest < TURNS_POLITE)) {
+        private boolean runUserTasks() {
+            int waiting = userTasks.size();
+            if (waiting == 0 || (waiting == 1 && othersWait() && ++turnsYielded < YIELD_TURNS)) {
                 return true;
             }
-            turnsWithoutGuest = 0;
+            turnsYielded = 0;
             endTurn();
-            int left = Math.min(waiting, GUESTS_TURN);
+            int left = Math.min(waiting, USER_TASKS_PER_TURN);
             do {
-                Guest guest = guests.poll();
-                if (guest != null && !run(guest)) {
+                UserTask userTask = userTasks.poll();
+                if (userTask != null && !run(userTask)) {
                     return false;
                 }
                 left--;
@@ -335,13 +338,13 @@ public final class EventLoop implements Executor {
             return true;
         }
 
-        /** Runs the task; false if another thread has gone on meanwhile, which owns all of the loop since. */
+        /** Runs a task. Returns false if another thread took over meanwhile, and now owns all of the loop's state. */
         private boolean run(Runnable next) {
             task = next;
             long odd = step.get() + 1;
             step.set(odd);
             runSafely(next);
-            // Users' code may leave it so, and whoever writes to a socket next would close it by that.
+            // User code may leave the interrupt flag set, which would close the next socket that this thread writes to.
             boolean unused = Thread.interrupted();
             return step.compareAndSet(odd, odd + 1);
         }
@@ -358,16 +361,18 @@ public final class EventLoop implements Executor {
         try {
             selector.close();
         } catch (IOException e) {
-            LOG.debug("Cannot close", e);
+            LOG.debug("Cannot close the selector", e);
         }
         closed.countDown();
     }
 
-    /** Waits only if there is nothing to run; who brings something after that has been seen wakes it. */
+    /**
+     * Polls the sockets, and blocks only if no task is queued. A task submitted after that check wakes the selector.
+     */
     private void await() throws IOException {
         asleep.set(true);
         if (!isBusy() && !ended) {
-            selector.select(this::ready, LOOK_MILLIS);
+            selector.select(this::ready, TICK_MILLIS);
         } else {
             selector.selectNow(this::ready);
         }
@@ -375,7 +380,7 @@ public final class EventLoop implements Executor {
     }
 
     /**
-     * What a handler brings is run next in any case: nobody need wake this thread for it, which costs a system call.
+     * Clears {@code asleep} first: tasks that the handler submits run next anyway, and a wakeup costs a system call.
      */
     private void ready(SelectionKey key) {
         asleep.setPlain(false);
@@ -384,7 +389,7 @@ public final class EventLoop implements Executor {
         }
     }
 
-    /** As a pool does it: the thread's handler decides whether the process goes on. */
+    /** Handles failures as a pool does: the thread's uncaught exception handler decides whether the JVM exits. */
     @SuppressWarnings("PMD.AvoidCatchingThrowable")
     private static void runSafely(Runnable task) {
         try {

@@ -26,32 +26,32 @@ import org.apache.pekko.dispatch.ThreadPoolConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The executor of a dispatcher whose threads are {@link EventLoop}s. The actors of one group run on one of them, as do
- * all children of one parent: they speak to each other without waking another thread.
+ * Executes a dispatcher's tasks on {@link EventLoop}s. All children of one parent, such as the actors of a group, share
+ * a loop, so their messages to each other wake no other thread.
  */
 public class EventLoopGroup extends AbstractExecutorService {
-    /** So often it is looked whether a task keeps a loop from going on. */
-    private static final Duration LOOK = Duration.ofMillis(10);
+    /** The interval between stall checks. */
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
 
-    /** The Elections, and the actor that carries their heartbeats. */
+    /** The election actors and the heartbeat batcher. */
     private static final Set<String> URGENT = Set.of(ActorNames.ELECTION, ActorNames.HEARTBEATS);
 
     private final ThreadFactory factory;
     private final List<EventLoop> loops = new ArrayList<>();
-    private @Nullable Cancellable looking;
+    private @Nullable Cancellable checking;
     private volatile boolean ended;
 
     /**
-     * Starts its threads.
+     * Starts the loops.
      *
-     * @param threads how many, at least one
-     * @param factory makes them
+     * @param threads the number of loops, at least one
+     * @param factory creates their threads
      */
     protected EventLoopGroup(int threads, ThreadFactory factory) {
         this(threads, factory, Long.MAX_VALUE);
     }
 
-    /** The same, with loops that attend to their sockets after running tasks for at most this long. */
+    /** Starts loops that poll their sockets after running tasks for at most {@code turnNanos}. */
     EventLoopGroup(int threads, ThreadFactory factory, long turnNanos) {
         this.factory = factory;
         try {
@@ -59,29 +59,27 @@ public class EventLoopGroup extends AbstractExecutorService {
                 loops.add(new EventLoop(factory, turnNanos));
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("A dispatcher of type Loops cannot be started: " + e.getMessage(), e);
+            throw new UncheckedIOException("Cannot start the dispatcher's event loops: " + e.getMessage(), e);
         }
         loops.forEach(EventLoop::start);
     }
 
-    /**
-     * From now on no task holds up a loop for long. What looks runs on the scheduler's thread, which is awake anyway.
-     */
-    private EventLoopGroup lookedAfterBy(Scheduler scheduler) {
-        looking =
-                scheduler.scheduleWithFixedDelay(LOOK, LOOK, this::look, ExecutionContexts.fromExecutor(Runnable::run));
+    /** Starts the stall checks. They run on the scheduler's thread, which wakes regularly anyway. */
+    private EventLoopGroup checkedBy(Scheduler scheduler) {
+        checking = scheduler.scheduleWithFixedDelay(
+                CHECK_INTERVAL, CHECK_INTERVAL, this::checkForStall, ExecutionContexts.fromExecutor(Runnable::run));
         return this;
     }
 
-    /** See {@link EventLoop#look}. */
-    void look() {
-        loops.forEach(EventLoop::look);
+    /** See {@link EventLoop#checkForStall}. */
+    void checkForStall() {
+        loops.forEach(EventLoop::checkForStall);
     }
 
     @Override
     public void execute(Runnable task) {
         if (ended) {
-            throw new RejectedExecutionException("This dispatcher has ended.");
+            throw new RejectedExecutionException("This dispatcher has been shut down.");
         }
         ActorCell cell = task instanceof Mailbox mailbox ? mailbox.actor() : null;
         if (cell != null && isUrgent(cell)) {
@@ -91,9 +89,7 @@ public class EventLoopGroup extends AbstractExecutorService {
         }
     }
 
-    /**
-     * A busy node is not to be taken for a dead one, nor the leader that it hears: these have little to do, and soon.
-     */
+    /** These actors have little work and run first, so that load does not make this node or its leader appear dead. */
     private static boolean isUrgent(ActorCell cell) {
         return URGENT.contains(cell.self().path().name());
     }
@@ -112,21 +108,21 @@ public class EventLoopGroup extends AbstractExecutorService {
     @Override
     public void shutdown() {
         ended = true;
-        if (looking != null) {
-            looking.cancel();
+        if (checking != null) {
+            checking.cancel();
         }
         loops.forEach(EventLoop::end);
-        factory.newThread(this::lookToTheEnd).start();
+        factory.newThread(this::checkUntilTerminated).start();
     }
 
     /**
-     * Pekko's scheduler has ended by now, as a rule, and callers who are told last that their node stops may wait for
-     * each other.
+     * Continues the stall checks during shutdown. Pekko's scheduler has usually stopped by then, and the continuations
+     * of the last failed requests may block on each other.
      */
-    private void lookToTheEnd() {
+    private void checkUntilTerminated() {
         while (!isTerminated()) {
-            LockSupport.parkNanos(LOOK.toNanos());
-            look();
+            LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
+            checkForStall();
         }
     }
 
@@ -157,7 +153,7 @@ public class EventLoopGroup extends AbstractExecutorService {
         return true;
     }
 
-    /** Made by Pekko for {@code executor = "io.murmuration.actor.dispatch.EventLoopGroup$Configurator"}. */
+    /** Instantiated by Pekko for {@code executor = "io.murmuration.actor.dispatch.EventLoopGroup$Configurator"}. */
     public static class Configurator extends ExecutorServiceConfigurator {
         private final int threads;
         private final long turnNanos;
@@ -166,8 +162,8 @@ public class EventLoopGroup extends AbstractExecutorService {
         /**
          * Reads {@code loops.parallelism-min}, {@code -factor}, {@code -max} and {@code loops.turn-max}.
          *
-         * @param config the dispatcher's
-         * @param prerequisites the system's
+         * @param config the dispatcher's configuration
+         * @param prerequisites the ActorSystem's dispatcher prerequisites
          */
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);
@@ -191,7 +187,7 @@ public class EventLoopGroup extends AbstractExecutorService {
             return new ExecutorServiceFactory() {
                 @Override
                 public ExecutorService createExecutorService() {
-                    return new EventLoopGroup(threads, named, turnNanos).lookedAfterBy(scheduler);
+                    return new EventLoopGroup(threads, named, turnNanos).checkedBy(scheduler);
                 }
             };
         }

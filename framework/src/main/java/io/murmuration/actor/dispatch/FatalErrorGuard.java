@@ -6,20 +6,20 @@ import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * An actor that an Error has thrown out of a message handles no other one: half of what it holds may be changed. At an
- * Error that is fatal, as without memory, Pekko neither stops nor restarts an actor: it ends the process, and until
- * that has ended, which takes seconds, it hands the actor more messages.
+ * Drops all further messages of an actor once its handler has thrown, because its state may be half updated. After a
+ * fatal error such as {@link OutOfMemoryError}, Pekko neither stops nor restarts the actor. It exits the JVM, which
+ * takes seconds, and keeps delivering messages meanwhile.
  *
- * @param <M> the type of its messages
+ * @param <M> the actor's message type
  */
 public final class FatalErrorGuard<M> extends BehaviorInterceptor<M, M> {
     private boolean changing;
 
-    /** The same for an actor that is not typed. */
+    /** The same guard for a classic actor. */
     public static final class Guard {
         private boolean changing;
 
-        /** Does it, unless something was not done to its end. */
+        /** Runs the action, unless an earlier one did not complete. */
         public void run(Runnable act) {
             if (!changing) {
                 changing = true;

@@ -11,7 +11,7 @@ import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
- * The executor of the dispatcher on which commands are folded and queries answered: {@link UserCodeExecutor} with an
+ * Executes folds and queries for their dispatcher, through a {@link UserCodeExecutor} that falls back to an
  * {@link ElasticPool}.
  */
 public class FoldExecutor extends AbstractExecutorService {
@@ -53,15 +53,15 @@ public class FoldExecutor extends AbstractExecutorService {
         return pool.awaitTermination(timeout, unit);
     }
 
-    /** Made by Pekko for {@code executor = "io.murmuration.actor.dispatch.FoldExecutor$Configurator"}. */
+    /** Instantiated by Pekko for {@code executor = "io.murmuration.actor.dispatch.FoldExecutor$Configurator"}. */
     public static class Configurator extends ExecutorServiceConfigurator {
         private final ElasticPool.Configurator pool;
 
         /**
-         * Reads {@code fork-join-executor} of the dispatcher: the pool.
+         * Configures the fallback pool from the dispatcher's {@code fork-join-executor} section.
          *
-         * @param config the dispatcher's
-         * @param prerequisites the system's
+         * @param config the dispatcher's configuration
+         * @param prerequisites the ActorSystem's dispatcher prerequisites
          */
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);

@@ -5,12 +5,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** What a caller holds the other end of. Thread-safe; the first one that claims it decides what becomes of it. */
+/** A request's pending result. Thread-safe; only the first claimant can complete it. */
 public final class PendingResult {
     private final CompletableFuture<Object> future = new CompletableFuture<>();
     private final AtomicBoolean claimed = new AtomicBoolean();
 
-    /** From now on nobody else completes or fails it; null if somebody has claimed it before. */
+    /** Takes the exclusive right to complete the result. Returns null if it is already claimed. */
     @Nullable
     Claim claim() {
         return claimed.compareAndSet(false, true) ? new Claim(future) : null;
@@ -30,21 +30,21 @@ public final class PendingResult {
         }
     }
 
-    /** Whether somebody has claimed it. */
+    /** Whether the result has been claimed. It may not be complete yet. */
     public boolean isSettled() {
         return claimed.get();
     }
 
-    /** The caller's end. The caller knows the type: of its command's reply, or of what its function returns. */
+    /** The stage that the caller receives. {@code T} is the command's reply type or the read function's return type. */
     @SuppressWarnings("unchecked")
     public <T> CompletionStage<T> stage() {
         return (CompletionStage<T>) future;
     }
 
     /**
-     * Held by who has decided what the caller is told, which runs the caller's code.
+     * The exclusive right to complete a result. Completing it runs the caller's continuations.
      *
-     * @param future the caller's end
+     * @param future the future that the caller holds
      */
     public record Claim(CompletableFuture<Object> future) {
         public void complete(Object value) {

@@ -6,76 +6,76 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Runs users' code on the {@link EventLoop} that has it run, since another thread would have to be woken for it; and
- * elsewhere while there is a reason to: some of it took long a moment ago, or the loop has more to do and there are
- * cores for both. Thread-safe.
+ * Runs user code on the submitting {@link EventLoop}, which avoids waking another thread. It uses a fallback pool
+ * instead if the submitter is not a loop, if user code was recently slow, or if the loop has a backlog and there are
+ * spare cores. Thread-safe.
  */
 final class UserCodeExecutor implements Executor {
-    /** Work of several parts that several threads can do. */
+    /** A task whose parts several threads can run. */
     interface Shared extends Runnable {
-        /** The thread that runs it is held up by one of the parts; on another thread. */
-        void heldUp();
+        /** Called on another thread when one part has stalled the thread that runs this task. */
+        void onStall();
     }
 
-    /** So long after some code took long all of it runs elsewhere. */
-    static final long APART_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** How long user code stays on the fallback pool after slow tasks are detected. */
+    static final long FALLBACK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** What else is on the loop waits meanwhile. */
+    /** A task that takes longer is slow: it delays everything else on the loop. */
     static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** Fewer in a row may be the garbage collector or a busy machine; so many are the code. */
+    /** This many consecutive slow tasks trigger the fallback. Fewer may be due to GC pauses or a busy machine. */
     static final int SLOW_IN_A_ROW = 3;
 
-    /** With fewer cores, whatever runs beside a loop takes its time from the loops. */
+    /** With fewer cores, the fallback pool would only take CPU time from the loops. */
     private static final int CORES_MIN = 4;
 
-    private final Executor elsewhere;
+    private final Executor fallback;
     private final boolean coresLeft;
     private final LongSupplier clock;
     private volatile int slowInARow;
-    private volatile long apartUntil;
+    private volatile long fallbackUntil;
 
-    UserCodeExecutor(Executor elsewhere) {
-        this(elsewhere, Runtime.getRuntime().availableProcessors(), System::nanoTime);
+    UserCodeExecutor(Executor fallback) {
+        this(fallback, Runtime.getRuntime().availableProcessors(), System::nanoTime);
     }
 
     /**
-     * Runs users' code.
+     * Creates an executor.
      *
-     * @param elsewhere has threads of its own
-     * @param cores that this process has
-     * @param clock in nanoseconds
+     * @param fallback the fallback pool
+     * @param cores the number of cores available to this process
+     * @param clock returns the time in nanoseconds
      */
-    UserCodeExecutor(Executor elsewhere, int cores, LongSupplier clock) {
-        this.elsewhere = elsewhere;
+    UserCodeExecutor(Executor fallback, int cores, LongSupplier clock) {
+        this.fallback = fallback;
         this.coresLeft = cores >= CORES_MIN;
         this.clock = clock;
-        this.apartUntil = clock.getAsLong();
+        this.fallbackUntil = clock.getAsLong();
     }
 
     @Override
     public void execute(Runnable task) {
         EventLoop loop = EventLoop.current();
-        if (loop == null || (coresLeft && loop.isBusy()) || isApart(loop, clock.getAsLong())) {
-            elsewhere.execute(task);
+        if (loop == null || (coresLeft && loop.isBusy()) || usesFallback(loop, clock.getAsLong())) {
+            fallback.execute(task);
         } else {
-            loop.execute(new Visit(loop, task));
+            loop.execute(new LoopTask(loop, task));
         }
     }
 
-    private boolean isApart(EventLoop loop, long now) {
-        return now - apartUntil < 0 || loop.barsGuests(now);
+    private boolean usesFallback(EventLoop loop, long now) {
+        return now - fallbackUntil < 0 || loop.barsUserTasks(now);
     }
 
-    private void stayApart() {
-        apartUntil = clock.getAsLong() + APART_NANOS;
+    private void startFallback() {
+        fallbackUntil = clock.getAsLong() + FALLBACK_NANOS;
     }
 
-    private final class Visit implements EventLoop.Guest {
+    private final class LoopTask implements EventLoop.UserTask {
         private final EventLoop loop;
         private final Runnable task;
 
-        Visit(EventLoop loop, Runnable task) {
+        LoopTask(EventLoop loop, Runnable task) {
             this.loop = loop;
             this.task = task;
         }
@@ -83,20 +83,20 @@ final class UserCodeExecutor implements Executor {
         @Override
         public void run() {
             long began = clock.getAsLong();
-            if (loop.barsGuests(began) && movedElsewhere()) {
+            if (loop.barsUserTasks(began) && movedToFallback()) {
                 return;
             }
             task.run();
             int slow = clock.getAsLong() - began > SLOW_NANOS ? slowInARow + 1 : 0;
             if (slow >= SLOW_IN_A_ROW) {
-                stayApart();
+                startFallback();
             }
             slowInARow = slow;
         }
 
-        private boolean movedElsewhere() {
+        private boolean movedToFallback() {
             try {
-                elsewhere.execute(task);
+                fallback.execute(task);
                 return true;
             } catch (RejectedExecutionException terminated) {
                 return false;
@@ -104,11 +104,11 @@ final class UserCodeExecutor implements Executor {
         }
 
         @Override
-        public void outstayed() {
-            stayApart();
-            loop.barGuestsUntil(apartUntil);
+        public void onStall() {
+            startFallback();
+            loop.barUserTasksUntil(fallbackUntil);
             if (task instanceof Shared shared) {
-                shared.heldUp();
+                shared.onStall();
             }
         }
     }

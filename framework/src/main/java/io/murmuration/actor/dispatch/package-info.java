@@ -1,5 +1,5 @@
 /**
- * Threads: the event loops that run the protocol, and the pools that keep application code off them.
+ * Threads: the event loops that run the protocol, and the pools that keep slow application code off them.
  *
  * <p>Internal: these types may change in any build.
  */

@@ -3,11 +3,11 @@ package io.murmuration.actor.transport;
 import com.typesafe.config.Config;
 import java.util.List;
 
-/** How much of a snapshot, or of a reply, fits into one message between nodes. */
+/** Computes how many bytes of a snapshot or reply fit into one message between nodes. */
 public final class ChunkSize {
-    /** On Artery's stream for large messages. With its header an array of that size has no more than 1 MiB. */
+    /** The chunk size on Artery's large-message stream. An array of this size, with its header, fits into 1 MiB. */
     static final int LARGE = (1 << 20) - 64;
-    /** On the ordinary stream, whose frame has 256 KiB. */
+    /** The chunk size on the ordinary stream, whose default frame size is 256 KiB. */
     static final int ORDINARY = 128 << 10;
 
     private static final String DESTINATIONS = "pekko.remote.artery.large-message-destinations";
@@ -17,11 +17,12 @@ public final class ChunkSize {
     private ChunkSize() {}
 
     /**
-     * The size for a group. Never more than half of the frame: a message that exceeds it vanishes without a word.
+     * The snapshot chunk size of a group. It is at most half the frame size, because Artery drops oversized messages
+     * without notifying the sender.
      *
-     * @param config the whole configuration of the ActorSystem
+     * @param config the ActorSystem's root configuration
      * @param group the group's name
-     * @return bytes
+     * @return the size in bytes
      */
     public static int of(Config config, String group) {
         String path = "/system/murmuration/" + group + "/snapshots";
@@ -31,10 +32,10 @@ public final class ChunkSize {
     }
 
     /**
-     * The largest value that travels in one message on the ordinary stream.
+     * The largest value that fits into one message on the ordinary stream.
      *
-     * @param config the whole configuration of the ActorSystem
-     * @return bytes
+     * @param config the ActorSystem's root configuration
+     * @return the size in bytes
      */
     public static int ordinary(Config config) {
         return within(config, FRAME, ORDINARY);
@@ -44,7 +45,7 @@ public final class ChunkSize {
         return config.hasPath(frame) ? (int) Math.max(1, Math.min(size, config.getBytes(frame) / 2)) : size;
     }
 
-    /** As Artery reads it: {@code *} stands for one part of the path. */
+    /** Matches as Artery does: {@code *} stands for one path element. */
     private static boolean matches(String pattern, String path) {
         List<String> wanted = List.of(pattern.split("/", -1));
         List<String> parts = List.of(path.split("/", -1));

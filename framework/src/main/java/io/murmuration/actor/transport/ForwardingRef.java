@@ -22,11 +22,11 @@ final class ForwardingRef extends VirtualPathContainer {
     private final Consumer<Wire> receiver;
 
     /**
-     * Creates a reference that its parent does not list yet.
+     * Creates a reference that is not yet registered with its parent.
      *
-     * @param parent the reference one level up
-     * @param path its own path
-     * @param receiver is given each message, on any thread
+     * @param parent the parent reference
+     * @param path this reference's path
+     * @param receiver receives each message, on any thread
      */
     ForwardingRef(InternalActorRef parent, ActorPath path, Consumer<Wire> receiver) {
         super(parent.provider(), path, parent, NoMarkerLogging$.MODULE$);
@@ -42,7 +42,7 @@ final class ForwardingRef extends VirtualPathContainer {
         }
     }
 
-    /** Reports its end as an actor would: the parent frees the name, and does not wait for it when it stops itself. */
+    /** Reports termination as an actor would, so the parent frees the name and does not wait for it when stopping. */
     @Override
     public void stop() {
         getParent().sendSystemMessage(new DeathWatchNotification(this, true, false));

@@ -13,11 +13,11 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The paths under which other nodes reach this node's groups through Artery: {@code /system/murmuration/<group>} for
- * the GroupActor, and a child path for each other actor. Every path is a {@link ForwardingRef} that looks its actor up
- * by name for each message, so a Door that Artery cached before a group was stopped serves the group's next start too.
+ * Maintains the paths at which other nodes reach this node's groups through Artery: {@code /system/murmuration/<group>}
+ * for the GroupActor, and a child path for each other actor. Every path is a {@link ForwardingRef} that looks up its
+ * actor for each message, so a reference that Artery has cached still works after the group restarts.
  *
- * <p>Holds entries only for groups that are running.
+ * <p>Holds entries only for running groups.
  */
 public final class GroupEndpoints {
     /** The names of the child paths, which are part of the protocol. */
@@ -34,21 +34,21 @@ public final class GroupEndpoints {
     private final Map<String, ForwardingRef> groups = new HashMap<>();
     private final Map<String, ActorRef<? super Wire>> receivers = new ConcurrentHashMap<>();
 
-    /** Creates an entrance below an actor, which alone may call {@link #add} and {@link #remove}. */
+    /** Creates the endpoints below an actor. Only that actor may call {@link #add} and {@link #remove}. */
     public GroupEndpoints(ActorContext<?> parent) {
         this.parent = (ActorCell) Adapter.toClassic(parent);
     }
 
     /** Creates the paths of a group. They drop messages until {@link #leadsTo} names a receiver. */
     public void add(String group) {
-        ForwardingRef forwarder = door(parent.self(), group, group);
-        CHILDREN.forEach(child -> forwarder.addChild(child, door(forwarder, child, group + "/" + child)));
+        ForwardingRef forwarder = forwardingRef(parent.self(), group, group);
+        CHILDREN.forEach(child -> forwarder.addChild(child, forwardingRef(forwarder, child, group + "/" + child)));
         parent.reserveChild(group);
         var unused = parent.initChild(forwarder);
         groups.put(group, forwarder);
     }
 
-    private ForwardingRef door(InternalActorRef above, String name, String path) {
+    private ForwardingRef forwardingRef(InternalActorRef above, String name, String path) {
         return new ForwardingRef(above, above.path().child(name), wire -> {
             ActorRef<? super Wire> receiver = receivers.get(path);
             if (receiver != null) {
@@ -68,8 +68,8 @@ public final class GroupEndpoints {
     /**
      * Sets the receiver of a path. Thread-safe.
      *
-     * @param path below {@code /system/murmuration}
-     * @param actor null to drop its messages, as the network may
+     * @param path the path relative to {@code /system/murmuration}
+     * @param actor the receiver, or null to drop the path's messages
      */
     public void leadsTo(String path, @Nullable ActorRef<? super Wire> actor) {
         if (actor == null) {

@@ -8,44 +8,44 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where other nodes reach the actors of a group on this node, through Artery and beside it.
+ * Routes incoming messages, from both Artery and the links, to a group's actors on this node.
  *
  * @param group the group's name
  * @param endpoints the paths that Artery delivers to
- * @param links the connections beside Artery
+ * @param links the node's TCP links
  */
 public record InboundRoutes(String group, GroupEndpoints endpoints, Links links) {
-    /** The group has been started, with or without a replica. */
+    /** Adds the routes to the GroupActor and the Gateway when the group starts, with or without a replica. */
     public void open(ActorRef<GroupMessage> actor, ActorRef<GatewayMessage> gateway) {
         endpoints.leadsTo(group, actor);
-        turn(GroupEndpoints.GATEWAY, gateway);
+        route(GroupEndpoints.GATEWAY, gateway);
     }
 
-    /** Its replica runs. */
+    /** Adds the routes to the replica's actors. */
     public void leadTo(ReplicaRefs replica) {
-        turn(GroupEndpoints.LOG, replica.log());
-        turn(GroupEndpoints.MACHINE, replica.machine());
-        turn(GroupEndpoints.SNAPSHOTS, replica.snapshots());
-        turn(GroupEndpoints.ELECTION, replica.election());
+        route(GroupEndpoints.LOG, replica.log());
+        route(GroupEndpoints.MACHINE, replica.machine());
+        route(GroupEndpoints.SNAPSHOTS, replica.snapshots());
+        route(GroupEndpoints.ELECTION, replica.election());
     }
 
-    /** Its replica has stopped. */
+    /** Removes the routes to the replica's actors. */
     public void close() {
-        turn(GroupEndpoints.LOG, null);
-        turn(GroupEndpoints.MACHINE, null);
-        turn(GroupEndpoints.SNAPSHOTS, null);
-        turn(GroupEndpoints.ELECTION, null);
+        route(GroupEndpoints.LOG, null);
+        route(GroupEndpoints.MACHINE, null);
+        route(GroupEndpoints.SNAPSHOTS, null);
+        route(GroupEndpoints.ELECTION, null);
     }
 
-    /** The group has been stopped, or has ended. */
+    /** Removes all routes when the group has stopped. */
     public void shut() {
         close();
-        turn(GroupEndpoints.GATEWAY, null);
+        route(GroupEndpoints.GATEWAY, null);
         endpoints.leadsTo(group, null);
     }
 
-    private void turn(String door, @Nullable ActorRef<? super Wire> actor) {
-        endpoints.leadsTo(group + "/" + door, actor);
-        links.leadsTo(group + "/" + door, actor);
+    private void route(String child, @Nullable ActorRef<? super Wire> actor) {
+        endpoints.leadsTo(group + "/" + child, actor);
+        links.leadsTo(group + "/" + child, actor);
     }
 }

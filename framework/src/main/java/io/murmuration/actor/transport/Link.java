@@ -20,70 +20,71 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One TCP connection between two nodes, in frames: four bytes of length, then so many bytes. A sender encodes into the
- * connection's buffer and writes to the socket on its own thread; what the socket does not take at once leaves when it
- * does. What is received is handed out on the thread of the {@link EventLoop}. The first frame each way is a greeting;
- * an empty frame asks whether the other side is there, and one of one byte answers.
+ * Sends and receives frames on one TCP connection between two nodes. A frame is a four-byte length and a payload. The
+ * first frame in each direction is a greeting, an empty frame is a ping, and a one-byte frame answers it.
  *
- * <p>Until {@link #open} a link holds two heap buffers of about 1 KiB, accepts nothing but a greeting, and has a
- * deadline that received bytes do not extend: anything may connect to the port.
+ * <p>A sender encodes into the link's buffer and writes to the socket on its own thread. Bytes that the socket does not
+ * accept are written when it becomes writable. Received frames are delivered on the {@link EventLoop}'s thread.
+ *
+ * <p>Anything may connect to the port. Until {@link #open}, a link therefore holds only two heap buffers of about 1
+ * KiB, accepts nothing but a greeting, and has a deadline that received bytes do not extend.
  */
 public final class Link {
-    /** Longer frames are refused: Artery's are no longer than 256 KiB by default. */
+    /** The largest frame in bytes. For comparison, Artery's default is 256 KiB. */
     static final int FRAME_MAX = 16 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
 
-    /** What one reads at once, and a buffer starts with; most frames are shorter. */
+    /** The initial size of an open link's buffers. Most frames are shorter. */
     private static final int BUFFER = 128 << 10;
 
-    /** What waits for a socket that takes nothing; beyond it messages are lost. */
+    /** The limit of the send buffer. Messages that do not fit are dropped. */
     private static final int WAITING_MAX = 16 << 20;
 
-    /** More than this does not wait for the end of a turn. */
-    private static final int TOGETHER_MAX = 64 << 10;
+    /** A batch of more bytes than this is written without waiting for the end of the turn. */
+    private static final int BATCH_MAX = 64 << 10;
 
-    /** What a buffer may keep that was larger for a while. */
-    private static final int KEPT = 1 << 20;
+    /** A send buffer that has grown beyond this size shrinks once it is empty. */
+    private static final int RETAINED_MAX = 1 << 20;
 
     private static final int LENGTH = Integer.BYTES;
 
-    /** Told what is sent, by whoever measures this process; null as a rule. */
+    /** Observes sent messages, for measurements. Normally null. */
     public static volatile @Nullable Sent observer;
 
-    /** Who is at the other end, once it has been greeted. Only the loop's thread sets it. */
+    /** The peer, or null until the handshake completes. Only the loop's thread sets it. */
     volatile Links.@Nullable Other other;
 
     private final ByteChannel channel;
     private final Runnable changed;
 
-    // Of the loop's thread.
+    // Accessed only by the loop's thread.
     private ByteBuffer in = ByteBuffer.allocate(LENGTH + LinkGreeting.BYTES_MAX);
     private long heardAt = System.nanoTime();
-    private boolean asked;
+    private boolean pinged;
 
     // Guarded by this.
     private ByteBuffer out = ByteBuffer.allocate(LENGTH + LinkGreeting.BYTES_MAX);
     private boolean writing;
-    /** One for each loop that has sent something. */
+    /** One entry for each loop that has sent on this link. */
     private final Map<EventLoop, Turn> turns = new HashMap<>();
 
     private boolean closed;
     private boolean unanswered;
     private long lost;
 
-    /** The one in which a loop has last sent something. */
+    /** The turn in which a loop last sent on this link. */
     private static final class Turn {
         long number = -1;
-        /** Whether the loop flushes at its end. */
+        /** Whether a flush is scheduled for the end of the turn. */
         boolean due;
     }
 
     /**
-     * A connection, or one that is being made.
+     * Wraps a channel that is connected or still connecting.
      *
-     * @param channel not blocking
-     * @param changed run, on any thread, when {@link #interest} or {@link #isClosed} has changed
+     * @param channel a non-blocking channel
+     * @param changed called, on any thread, when {@link #interest} or {@link #isClosed} has changed
      */
     Link(ByteChannel channel, Runnable changed) {
         this.channel = channel;
@@ -95,9 +96,9 @@ public final class Link {
     /**
      * Sends a message.
      *
-     * @param path to which actor
+     * @param path the receiving actor's path
      * @param wire the message
-     * @return whether the connection was there; it may end before the message arrives
+     * @return false if the link is closed; true does not guarantee delivery
      */
     synchronized boolean send(byte[] path, Wire wire) {
         if (closed) {
@@ -112,27 +113,27 @@ public final class Link {
             manifest.text(format.manifest());
             WireSerializer.write(wire, manifest);
         });
-        Sent told = observer;
-        if (told != null && bytes > 0) {
-            told.sent(new String(path, StandardCharsets.UTF_8), bytes);
+        Sent listener = observer;
+        if (listener != null && bytes > 0) {
+            listener.sent(new String(path, StandardCharsets.UTF_8), bytes);
         }
         return true;
     }
 
-    /** Sends a frame that is no message. */
+    /** Sends a control frame: a greeting, a ping or its answer. */
     synchronized void frame(byte[] bytes) {
         if (!closed) {
             int unused = add(buffer -> buffer.put(bytes));
         }
     }
 
-    /** How many bytes are to be sent for it; none if it was lost. */
+    /** Buffers a frame and flushes unless it is batched. Returns its size in bytes, or 0 if it was dropped. */
     private int add(Consumer<ByteBuffer> writer) {
         int start = out.position();
         while (!fits(start, writer)) {
             if (out.capacity() >= WAITING_MAX) {
                 if (lost++ == 0) {
-                    LOG.warn("{} takes no more; messages are lost until it does", this);
+                    LOG.warn("{} has a full send buffer; messages are dropped until it drains", this);
                 }
                 return 0;
             }
@@ -141,7 +142,7 @@ public final class Link {
         int length = out.position() - start - LENGTH;
         if (length > FRAME_MAX) {
             out.position(start);
-            LOG.error("{}: a message of {} bytes was dropped, which is too long", this, length);
+            LOG.error("{}: a message of {} bytes was dropped because it exceeds the maximum frame size", this, length);
             return 0;
         }
         if (!writing && !waits()) {
@@ -151,13 +152,14 @@ public final class Link {
     }
 
     /**
-     * The first message of a loop's turn leaves at once, all others of it together at its end: a system call costs more
-     * than a message, and the groups of a node have much to say at the same time. Where the loop is behind, more is
-     * sure to come, and the first one waits too. No loop waits for another one, whose turn may be long.
+     * Whether to defer the write to the end of the turn. The first message of a loop's turn is written at once and the
+     * rest in one batch, because a system call costs more than a message and a node's groups often send together. If
+     * the loop is behind, more messages will follow, so the first is deferred too. No loop waits for another loop's
+     * turn, which may be long.
      */
     private boolean waits() {
         EventLoop loop = EventLoop.current();
-        if (loop == null || out.position() > TOGETHER_MAX) {
+        if (loop == null || out.position() > BATCH_MAX) {
             return false;
         }
         Turn turn = turns.computeIfAbsent(loop, first -> new Turn());
@@ -207,7 +209,7 @@ public final class Link {
         boolean more = out.position() > 0;
         if (!more) {
             lost = 0;
-            if (out.capacity() > KEPT) {
+            if (out.capacity() > RETAINED_MAX) {
                 out = ByteBuffer.allocateDirect(BUFFER);
             }
         }
@@ -217,12 +219,12 @@ public final class Link {
         }
     }
 
-    /** What the loop is to wait for. */
+    /** The selector operations that the loop should wait for. */
     synchronized int interest() {
         return writing ? SelectionKey.OP_READ | SelectionKey.OP_WRITE : SelectionKey.OP_READ;
     }
 
-    /** Whether it is to be ended, or has been. */
+    /** Whether the link is closed, or has failed and must be closed. */
     synchronized boolean isClosed() {
         return closed;
     }
@@ -236,7 +238,7 @@ public final class Link {
         other = peer;
     }
 
-    /** The socket takes more. */
+    /** Called when the socket can accept more bytes. */
     synchronized void writable() {
         if (!closed) {
             flush();
@@ -244,22 +246,22 @@ public final class Link {
     }
 
     /**
-     * Reads what is there.
+     * Reads the available bytes.
      *
-     * @param frames is given each frame, whose bytes are good until it returns
-     * @throws IOException if the connection has ended, or what comes is nothing that a Link says
+     * @param frames receives each complete frame, which is valid only during the call
+     * @throws IOException if the connection has ended or the peer violates the protocol
      */
     void readable(Frames frames) throws IOException {
         int read;
         do {
             read = channel.read(in);
             if (read < 0) {
-                throw new IOException("closed by the other side");
+                throw new IOException("closed by the peer");
             }
             heard();
             boolean filled = !in.hasRemaining();
             in.flip();
-            handOut(frames);
+            deliverFrames(frames);
             makeRoom();
             if (!filled) {
                 return;
@@ -271,11 +273,11 @@ public final class Link {
         if (other != null) {
             heardAt = System.nanoTime();
             unanswered = false;
-            asked = false;
+            pinged = false;
         }
     }
 
-    private void handOut(Frames frames) throws IOException {
+    private void deliverFrames(Frames frames) throws IOException {
         while (in.remaining() >= LENGTH) {
             int length = in.getInt(in.position());
             int min = other == null ? 2 : 0;
@@ -311,31 +313,32 @@ public final class Link {
         }
     }
 
-    /** The memory that its buffers take. */
+    /** The total capacity of the link's buffers, in bytes. */
     synchronized int bufferBytes() {
         return in.capacity() + out.capacity();
     }
 
     /**
-     * Whether the other side does not greet, or says nothing any more although something was sent; it is asked before.
+     * Whether the link has timed out: the handshake did not complete, or the peer did not answer a ping. Sends that
+     * ping if the peer has been silent for the timeout although a message was sent to it.
      *
-     * @param now the time
-     * @param patience how long each of the two may take
+     * @param now the current {@link System#nanoTime}
+     * @param timeoutNanos the timeout for the handshake, for the silence and for the ping
      */
-    synchronized boolean isSilent(long now, long patience) {
-        if (now - heardAt < patience) {
+    synchronized boolean isSilent(long now, long timeoutNanos) {
+        if (now - heardAt < timeoutNanos) {
             return false;
         }
-        if (other != null && unanswered && !asked) {
-            asked = true;
+        if (other != null && unanswered && !pinged) {
+            pinged = true;
             heardAt = now;
             frame(new byte[0]);
             return false;
         }
-        return other == null || asked;
+        return other == null || pinged;
     }
 
-    /** It sends no more. */
+    /** Stops sending. */
     public synchronized void close() {
         closed = true;
     }
@@ -346,26 +349,26 @@ public final class Link {
         return known == null ? "A connection" : "The connection with " + known.address();
     }
 
-    /** Takes what was received. */
+    /** Receives frames. */
     @FunctionalInterface
     interface Frames {
         /**
-         * One frame.
+         * Handles one frame.
          *
-         * @param frame its bytes
-         * @throws IOException if the connection is to be ended
+         * @param frame its payload
+         * @throws IOException to close the connection
          */
         void read(ByteBuffer frame) throws IOException;
     }
 
-    /** Counts what a process sends. */
+    /** Observes the messages that this process sends. */
     @FunctionalInterface
     public interface Sent {
         /**
-         * A message, on any thread.
+         * Called for each message, on any thread.
          *
-         * @param path to which actor
-         * @param bytes its frame's
+         * @param path the receiving actor's path
+         * @param bytes the size of its frame
          */
         void sent(String path, int bytes);
     }

@@ -11,10 +11,10 @@ import java.util.UUID;
 /**
  * The first frame in each direction of a {@link Link}.
  *
- * @param token of the process that accepted the connection
- * @param speaker the sender's Artery {@code host:port}
+ * @param token the {@link Links#token} of the process that accepted the connection
+ * @param sender the sender's Artery {@code host:port}
  */
-record LinkGreeting(UUID token, String speaker) {
+record LinkGreeting(UUID token, String sender) {
     static final int BYTES_MAX = 1_024;
 
     /** "MURM", and the version of the protocol. */
@@ -25,14 +25,14 @@ record LinkGreeting(UUID token, String speaker) {
         BinaryOutput out = BinaryOutput.into(buffer);
         out.fixed(FORM);
         out.uuid(token);
-        out.text(speaker);
+        out.text(sender);
         return Arrays.copyOf(buffer.array(), buffer.position());
     }
 
     /**
-     * Reads a greeting.
+     * Decodes a greeting.
      *
-     * @throws ProtocolException if the frame is none, or has another token than the expected one
+     * @throws ProtocolException if the frame is not a valid greeting, or its token is not the expected one
      */
     static LinkGreeting decode(ByteBuffer frame, UUID expected) throws ProtocolException {
         try {
@@ -43,12 +43,12 @@ record LinkGreeting(UUID token, String speaker) {
             if (!in.uuid().equals(expected)) {
                 throw new ProtocolException("The greeting has the token of another process.");
             }
-            String speaker = in.text();
+            String sender = in.text();
             in.end();
-            if (!HostPort.isValid(speaker)) {
+            if (!HostPort.isValid(sender)) {
                 throw new ProtocolException("The greeting does not name its sender as host:port.");
             }
-            return new LinkGreeting(expected, speaker);
+            return new LinkGreeting(expected, sender);
         } catch (MalformedException e) {
             throw new ProtocolException("The greeting is malformed: " + e.getMessage());
         }

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes and makes this node's {@link Link}s; all of it runs on one {@link EventLoop}. */
+/** Accepts and opens this node's {@link Link}s. All its work runs on one {@link EventLoop}. */
 public final class LinkPort {
     private static final Logger LOG = LoggerFactory.getLogger(LinkPort.class);
 
-    /** So long a greeting, and the answer to whether the other end is there, may take. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** The timeout for a handshake and for the answer to a ping. */
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The most accepted connections that have not completed the handshake. */
-    static final int STRANGERS_MAX = 64;
+    static final int HANDSHAKES_MAX = 64;
 
     /** The kernel drops connection attempts beyond this, and a peer would retry only after a second. */
     private static final int BACKLOG = 1_024;
@@ -39,29 +39,29 @@ public final class LinkPort {
     private final ServerSocketChannel server;
     private final SelectionKey listening;
     private final Acceptor acceptor;
-    private final Set<Call> calls = new HashSet<>();
+    private final Set<Connection> connections = new HashSet<>();
     /** Accepted connections that have not completed the handshake, oldest first. */
-    private final Set<Call> strangers = new LinkedHashSet<>();
-    /** Who was connected with from here, by Artery's address. */
-    private final Map<String, Place> reached = new HashMap<>();
+    private final Set<Connection> handshaking = new LinkedHashSet<>();
+    /** The last endpoint at which this node reached each peer, by Artery address. */
+    private final Map<String, Endpoint> reached = new HashMap<>();
 
-    /** Where a process took a connection, and the token of its life. */
-    private record Place(InetSocketAddress at, UUID token) {}
+    /** The address at which a process accepts links, and the token of that process. */
+    private record Endpoint(InetSocketAddress at, UUID token) {}
 
     /**
-     * Listens.
+     * Starts listening. Call on the loop's thread.
      *
-     * @param links whose connections these are
-     * @param self this node's {@code host:port} of Artery's
-     * @param bind where to listen
-     * @param loop the loop on whose thread this is
-     * @throws IOException if one cannot listen there
+     * @param links the registry of this node's links
+     * @param self this node's Artery {@code host:port}
+     * @param bind the address to listen on
+     * @param loop the loop that serves the connections
+     * @throws IOException if the address cannot be bound
      */
     public LinkPort(Links links, String self, InetSocketAddress bind, EventLoop loop) throws IOException {
         this(links, self, bind, loop, ServerSocketChannel::accept);
     }
 
-    /** The same; a test says what becomes of who connects. */
+    /** Starts listening with a custom {@link Acceptor}, for tests. */
     LinkPort(Links links, String self, InetSocketAddress bind, EventLoop loop, Acceptor acceptor) throws IOException {
         this.links = links;
         this.self = self;
@@ -76,54 +76,56 @@ public final class LinkPort {
             server.close();
             throw e;
         }
-        loop.eachSecond(this::look);
+        loop.eachSecond(this::checkConnections);
     }
 
-    /** Where it listens. */
+    /** The port that it listens on. */
     public int port() throws IOException {
         return ((InetSocketAddress) server.getLocalAddress()).getPort();
     }
 
     /**
-     * Makes a connection with the process at that address of Artery's, unless there is one. Any thread.
+     * Connects to a peer, unless a link to it is open or being opened. Callable from any thread.
      *
-     * @param address Artery's
-     * @param at where it takes connections
-     * @param token of the process's life
+     * @param address the peer's Artery {@code host:port}
+     * @param at the address at which the peer accepts links
+     * @param token the token of the peer's process
      */
     public void dial(String address, InetSocketAddress at, UUID token) {
-        loop.execute(() -> dial(address, new Place(at, token)));
+        loop.execute(() -> dial(address, new Endpoint(at, token)));
     }
 
     /**
-     * The same where the process was reached last, if it was from here: something in between that has silently
-     * forgotten all connections has forgotten those of Artery too, by which nothing is heard for a quarter of an hour
-     * then.
+     * Like {@link #dial}, to the endpoint at which this node last reached the peer, if any. It does not need Artery: a
+     * firewall or NAT that silently dropped the link has dropped Artery's connections too, and those stay dead for
+     * about 15 minutes.
      */
     public void dialAgain(String address) {
         loop.execute(() -> {
-            Place last = reached.get(address);
+            Endpoint last = reached.get(address);
             if (last != null) {
                 dial(address, last);
             }
         });
     }
 
-    private void dial(String address, Place place) {
+    private void dial(String address, Endpoint endpoint) {
         if (!links.other(address).linked()
-                && calls.stream().noneMatch(call -> place.equals(call.dialled) && call.link.other == null)) {
-            connect(place);
+                && connections.stream()
+                        .noneMatch(
+                                connection -> endpoint.equals(connection.dialled) && connection.link.other == null)) {
+            connect(endpoint);
         }
     }
 
-    /** Ends all connections and listens no more. Any thread. */
+    /** Closes all connections and stops listening. Callable from any thread. */
     public void close() {
         loop.execute(() -> {
-            Set.copyOf(calls).forEach(Call::end);
+            Set.copyOf(connections).forEach(Connection::end);
             try {
                 server.close();
             } catch (IOException e) {
-                LOG.debug("Cannot close", e);
+                LOG.debug("Cannot close the link port", e);
             }
         });
     }
@@ -136,20 +138,20 @@ public final class LinkPort {
             }
             // A peer greets at once, so the oldest is the least likely to be one. Refusing the newest instead would
             // let idle connections keep peers out.
-            if (strangers.size() >= STRANGERS_MAX) {
-                strangers.iterator().next().end();
+            if (handshaking.size() >= HANDSHAKES_MAX) {
+                handshaking.iterator().next().end();
             }
             admit(channel);
         } catch (IOException e) {
-            // Who has connected waits on, and without a free file descriptor the loop would try that all the time.
+            // The connection stays in the backlog, so without a free file descriptor the loop would spin on it.
             listen(0);
-            LOG.warn("Cannot take a connection, and tries again in a second: {}", e.getMessage());
+            LOG.warn("Cannot accept a connection; retrying in 1 s: {}", e.getMessage());
         }
     }
 
     private void admit(SocketChannel channel) {
         try {
-            strangers.add(begin(channel, null));
+            handshaking.add(begin(channel, null));
         } catch (IOException e) {
             // A probe that was reset already is no reason to stop accepting.
             LOG.debug("Cannot set up an accepted connection", e);
@@ -162,60 +164,60 @@ public final class LinkPort {
         }
     }
 
-    private void connect(Place place) {
+    private void connect(Endpoint endpoint) {
         try {
-            Call call = begin(SocketChannel.open(), place);
-            call.connect(place.at());
+            Connection connection = begin(SocketChannel.open(), endpoint);
+            connection.connect(endpoint.at());
         } catch (IOException e) {
-            LOG.debug("Cannot connect with {}", place.at(), e);
+            LOG.debug("Cannot connect to {}", endpoint.at(), e);
         }
     }
 
-    private Call begin(SocketChannel channel, @Nullable Place dialled) throws IOException {
+    private Connection begin(SocketChannel channel, @Nullable Endpoint dialled) throws IOException {
         try {
-            Call call = new Call(channel, dialled);
-            calls.add(call);
-            return call;
+            Connection connection = new Connection(channel, dialled);
+            connections.add(connection);
+            return connection;
         } catch (IOException e) {
             channel.close();
             throw e;
         }
     }
 
-    private void look() {
+    private void checkConnections() {
         listen(SelectionKey.OP_ACCEPT);
         long now = System.nanoTime();
-        for (Call call : Set.copyOf(calls)) {
-            if (call.link.isClosed() || call.link.isSilent(now, PATIENCE_NANOS)) {
-                LOG.debug("{} is silent", call.link);
-                call.end();
+        for (Connection connection : Set.copyOf(connections)) {
+            if (connection.link.isClosed() || connection.link.isSilent(now, TIMEOUT_NANOS)) {
+                LOG.debug("{} has failed or timed out", connection.link);
+                connection.end();
             }
         }
     }
 
-    /** Takes who has connected. */
+    /** Accepts incoming connections. */
     @FunctionalInterface
     interface Acceptor {
         /**
          * See {@link ServerSocketChannel#accept}.
          *
-         * @param server not blocking
-         * @return null if nobody has connected
-         * @throws IOException if there is no file descriptor left, for example
+         * @param server a non-blocking server channel
+         * @return the connection, or null if none is pending
+         * @throws IOException if accepting fails, for example for lack of file descriptors
          */
         @Nullable
         SocketChannel accept(ServerSocketChannel server) throws IOException;
     }
 
-    /** One connection, and who is expected at the other end. */
-    private final class Call {
+    /** One connection, and the peer that is expected at its other end. */
+    private final class Connection {
         private final SocketChannel channel;
         private final SelectionKey key;
         private final Link link;
-        /** Null if the other side has connected. */
-        private final @Nullable Place dialled;
+        /** Null for an incoming connection. */
+        private final @Nullable Endpoint dialled;
 
-        Call(SocketChannel channel, @Nullable Place dialled) throws IOException {
+        Connection(SocketChannel channel, @Nullable Endpoint dialled) throws IOException {
             this.channel = channel;
             this.dialled = dialled;
             this.link = new Link(channel, () -> loop.execute(this::changed));
@@ -244,7 +246,7 @@ public final class LinkPort {
                             link,
                             e.getMessage());
                 } else {
-                    LOG.debug("{} ends", link, e);
+                    LOG.debug("{} is closing", link, e);
                 }
                 end();
             }
@@ -256,7 +258,7 @@ public final class LinkPort {
                     connected();
                 }
             } catch (IOException | RuntimeException e) {
-                LOG.debug("Cannot connect with {}", at, e);
+                LOG.debug("Cannot connect to {}", at, e);
                 end();
             }
         }
@@ -269,7 +271,7 @@ public final class LinkPort {
             }
         }
 
-        /** It is broken, or there is something to write or no more. */
+        /** Closes a failed connection, or updates the operations that the selector waits for. */
         private void changed() {
             if (link.isClosed()) {
                 end();
@@ -283,21 +285,21 @@ public final class LinkPort {
                 links.received(frame);
                 return;
             }
-            String speaker = LinkGreeting.decode(frame, dialled == null ? links.token : dialled.token())
-                    .speaker();
-            strangers.remove(this);
+            String sender = LinkGreeting.decode(frame, dialled == null ? links.token : dialled.token())
+                    .sender();
+            handshaking.remove(this);
             if (dialled == null) {
                 link.frame(greeting(links.token));
             } else {
-                reached.put(speaker, dialled);
+                reached.put(sender, dialled);
             }
-            for (Call older : Set.copyOf(calls)) {
-                if (older.link.other == links.other(speaker)) {
+            for (Connection older : Set.copyOf(connections)) {
+                if (older.link.other == links.other(sender)) {
                     older.end();
                 }
             }
-            links.opened(speaker, link);
-            LOG.info("Connected with {} beside Artery", speaker);
+            links.opened(sender, link);
+            LOG.info("Opened a TCP link with {}", sender);
         }
 
         private byte[] greeting(UUID token) {
@@ -305,8 +307,8 @@ public final class LinkPort {
         }
 
         void end() {
-            calls.remove(this);
-            strangers.remove(this);
+            connections.remove(this);
+            handshaking.remove(this);
             links.closed(link);
             link.close();
             key.cancel();

@@ -20,26 +20,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections of this node to other nodes, beside Artery, for what is said often: a message costs a thread hop at
- * each end instead of three to five. Whatever cannot go this way goes through Artery, so nothing depends on it.
- * Thread-safe.
+ * Holds this node's TCP links to other nodes, which carry the frequent messages. A message costs one thread hop at each
+ * end, against three to five with Artery. Senders fall back to Artery when there is no link, so correctness does not
+ * depend on links. Thread-safe.
  */
 public final class Links {
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
 
-    /** Another node is asked for a connection no more often. */
+    /** The minimum interval between requests for a link to the same peer. */
     private static final long ASK_EACH_NANOS = 500_000_000;
 
-    /** Proves to whom connects that it was told of this node in this life. */
+    /** Identifies this run of the process. A connecting peer presents it to prove that it has current information. */
     public final UUID token = UUID.randomUUID();
 
     private final ConcurrentMap<String, Other> others = new ConcurrentHashMap<>();
-    private final ConcurrentMap<String, ActorRef<? super Wire>> behind = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, ActorRef<? super Wire>> receivers = new ConcurrentHashMap<>();
     private volatile @Nullable Consumer<String> wanted;
 
-    /** Where another process listens, and the connection with it. */
+    /** A peer's Artery address and the link to it, if any. */
     public static final class Other {
-        /** When the {@code AddressAnnouncer} may tell it again where this node is. */
+        /** When the {@code AddressAnnouncer} may next send this node's address to the peer. */
         public final AtomicLong announcementDueAt = new AtomicLong(System.nanoTime());
 
         private final String address;
@@ -63,15 +63,15 @@ public final class Links {
         }
     }
 
-    /** The process at this {@code host:port} of Artery's. */
+    /** The peer with this Artery {@code host:port}. */
     public Other other(String address) {
         return others.computeIfAbsent(address, Other::new);
     }
 
     /**
-     * Sends if there is a connection; asks for one otherwise.
+     * Sends a message if a link is open, and otherwise requests a link.
      *
-     * @return whether there was one
+     * @return whether a link was open
      */
     public boolean send(Other other, byte[] path, Wire wire) {
         Link link = other.link;
@@ -87,33 +87,33 @@ public final class Links {
         return false;
     }
 
-    /** From now on somebody makes connections. */
+    /** Sets the callback that requests a link to an Artery address. */
     public void wanted(Consumer<String> ask) {
         wanted = ask;
     }
 
     /**
-     * What other nodes send to this path is for this actor from now on.
+     * Sets the receiver of a path.
      *
-     * @param path as in {@link GroupEndpoints}, below {@code /system/murmuration}
-     * @param actor null if it is for nobody
+     * @param path the path relative to {@code /system/murmuration}, as in {@link GroupEndpoints}
+     * @param actor the receiver, or null to drop the path's messages
      */
     public void leadsTo(String path, @Nullable ActorRef<? super Wire> actor) {
         if (actor == null) {
-            behind.remove(path);
+            receivers.remove(path);
         } else {
-            behind.put(path, actor);
+            receivers.put(path, actor);
         }
     }
 
-    /** A connection is there. */
+    /** Registers a link whose handshake has completed. */
     void opened(String address, Link link) {
         Other other = other(address);
         link.open(other);
         other.link = link;
     }
 
-    /** A connection is no more. */
+    /** Unregisters a link, unless a newer one has replaced it. */
     void closed(Link link) {
         Other other = link.other;
         if (other != null && other.link == link) {
@@ -122,7 +122,7 @@ public final class Links {
     }
 
     /**
-     * Hands a message out. A message that cannot be read is lost, as it is with Artery.
+     * Delivers a message to its actor. Like Artery, it drops a message that cannot be deserialized.
      *
      * @throws ProtocolException if the frame does not begin with a path and a manifest
      */
@@ -133,7 +133,7 @@ public final class Links {
             BinaryInput in = new BinaryInput(frame);
             byte[] path = new byte[in.octet()];
             frame.get(path);
-            actor = behind.get(new String(path, StandardCharsets.UTF_8));
+            actor = receivers.get(new String(path, StandardCharsets.UTF_8));
             manifest = in.text();
         } catch (MalformedException | BufferUnderflowException e) {
             throw new ProtocolException(

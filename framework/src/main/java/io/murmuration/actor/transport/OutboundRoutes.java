@@ -9,9 +9,9 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The actors of one group on other nodes, by fixed path without uid: a restarted peer is reached under the same
- * reference. A node whose address is unknown yet is a dead end: what is sent there is lost, as any message may be. The
- * own node's actors are reached through {@code ReplicaRefs}, and through these routes too.
+ * Addresses one group's actors on other nodes. The paths are fixed and have no uid, so the same reference reaches a
+ * restarted peer. Messages to a node whose address is not known yet are dropped, as any message may be. Local actors
+ * are reachable through {@code ReplicaRefs} as well as through these routes.
  */
 public interface OutboundRoutes {
     /** Sends a message of a driver. */
@@ -30,7 +30,7 @@ public interface OutboundRoutes {
     }
 
     /**
-     * Sends a heartbeat, or the answer to one, that may travel together with those of other groups.
+     * Sends a heartbeat or a heartbeat reply, which may be batched with those of other groups.
      *
      * @param node the node's name
      * @param wire the message
@@ -40,40 +40,40 @@ public interface OutboundRoutes {
     }
 
     /**
-     * The replica's Election runs: what comes together with the heartbeats of other groups is for it.
+     * Registers the local receiver of this group's batched heartbeats.
      *
-     * @param election the replica's Election
+     * @param election the replica's election actor
      */
     default void runs(ActorRef<ElectionMessage> election) {}
 
     /**
-     * Whether {@link #rely} is of use, so that the group may doze.
+     * Whether {@link #rely} has any effect, which a group needs to become quiescent.
      *
-     * @return whether somebody watches other nodes
+     * @return whether this node monitors other nodes
      */
     default boolean watchesNodes() {
         return false;
     }
 
     /**
-     * From now on the replica's Election is told when one of these nodes falls silent.
+     * Sets the nodes whose silence is reported to the replica's election actor.
      *
      * @param nodes the nodes; empty for none
      */
     default void rely(Collection<String> nodes) {}
 
     /**
-     * From now on somebody of the group on this node is told when the process of one of these nodes is gone.
+     * Sets the nodes whose process exit is reported to a local actor of the group.
      *
-     * @param who the replica's Election, or a client's Gateway
+     * @param who the replica's election actor, or a client's Gateway
      * @param nodes the nodes; empty for none
      */
     default void near(ActorRef<? super ElectionMessage.Gone> who, Collection<String> nodes) {}
 
     /**
-     * The replica cannot be stopped, since something of it hangs.
+     * Reports that the replica cannot be stopped because part of it hangs.
      *
-     * @param why what hangs, and what to do, as a sentence
+     * @param why a sentence that states what hangs and the remedy
      */
     default void stuck(String why) {}
 
@@ -87,48 +87,48 @@ public interface OutboundRoutes {
     }
 
     /**
-     * Another node's Election.
+     * Addresses a node's election actor.
      *
      * @param node the node's name
-     * @return where to send
+     * @return a sender to that actor
      */
     RemoteSender election(String node);
 
     /**
-     * Another node's Log.
+     * Addresses a node's log actor.
      *
      * @param node the node's name
-     * @return where to send
+     * @return a sender to that actor
      */
     RemoteSender log(String node);
 
     /**
-     * Another node's Machine.
+     * Addresses a node's state machine actor.
      *
      * @param node the node's name
-     * @return where to send
+     * @return a sender to that actor
      */
     RemoteSender machine(String node);
 
     /**
-     * Another node's Gateway.
+     * Addresses a node's Gateway.
      *
      * @param node the node's name
-     * @return where to send
+     * @return a sender to that actor
      */
     RemoteSender gateway(String node);
 
     /**
-     * Another node's Snapshots.
+     * Addresses a node's snapshot actor.
      *
      * @param node the node's name
-     * @return where to send
+     * @return a sender to that actor
      */
     RemoteSender snapshots(String node);
 
     /**
-     * Says to another node's Gateway what is to arrive also when that node was restarted and has not spoken to this one
-     * since: Artery drops ordinary messages to a node that left the cluster until its successor has spoken.
+     * Sends a message that reaches a node's Gateway even if that node has restarted and not contacted this one since.
+     * Artery drops ordinary messages to a node that left the cluster until the new process has sent one.
      *
      * @param node the node's name
      * @param wire the message
@@ -138,39 +138,38 @@ public interface OutboundRoutes {
     }
 
     /**
-     * Another node's GroupActor.
+     * Addresses a node's GroupActor.
      *
      * @param node the node's name
-     * @return where to send
+     * @return a sender to that actor
      */
     RemoteSender group(String node);
 
     /**
-     * Tells another node's Gateway where the members of the group are, as far as that is known here: the asker may be
-     * in another cluster than they.
+     * Sends the known addresses of the group's members to a node's Gateway, since a client may be in another cluster.
      *
      * @param node the node's name
      * @param members the members
      */
     default void guide(String node, Members members) {
-        // Routes that are fixed know no places.
+        // Fixed routes have no addresses to send.
     }
 
     /**
-     * A node without a replica says where it is: good for what nobody else says.
+     * Records the address that a node without a replica reports for itself. Other sources take precedence.
      *
      * @param node the node's name
      * @param address its {@code host:port}
      */
     default void told(String node, String address) {
-        // Routes that are fixed learn nothing.
+        // Fixed routes do not change.
     }
 
     /**
-     * Another node's {@code TombstoneActor}.
+     * Addresses a node's {@code TombstoneActor}.
      *
      * @param node the node's name
-     * @return where to send
+     * @return a sender to that actor
      */
     default RemoteSender tombstones(String node) {
         return wire -> {};

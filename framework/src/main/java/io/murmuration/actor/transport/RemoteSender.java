@@ -2,11 +2,11 @@ package io.murmuration.actor.transport;
 
 import io.murmuration.actor.Wire;
 
-/** Leads to an actor of a group on another node. What is sent may be lost, be doubled, and come late. Thread-safe. */
+/** Sends messages to a group's actor on another node. They may be lost, duplicated or delayed. Thread-safe. */
 @FunctionalInterface
 public interface RemoteSender {
     /**
-     * Sends without waiting.
+     * Sends a message without blocking.
      *
      * @param wire the message
      */

@@ -10,14 +10,14 @@ import io.murmuration.machine.Changed;
 import java.util.Locale;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Commands, from an index on: keeps the cursor of one run. */
-final class ChangesCursor implements WatchStage.Line, Watcher {
-    /** Begins behind what is applied when the stream is run. */
+/** Fetches applied commands from a given index on, and tracks the position of one run of a stream. */
+final class ChangesCursor implements WatchStage.Cursor, Watcher {
+    /** The start index that means: after the last entry applied when the stream is run. */
     static final long NEXT = 0;
 
     private final String group;
     private final long bytesMax;
-    private final WatchStage.Hearing<Changed> stream;
+    private final WatchStage.Receiver<Changed> stream;
     private final ActorRef<GatewayMessage> gateway;
     private long cursor;
     private long number;
@@ -27,7 +27,7 @@ final class ChangesCursor implements WatchStage.Line, Watcher {
             String group,
             long bytesMax,
             long from,
-            WatchStage.Hearing<Changed> stream,
+            WatchStage.Receiver<Changed> stream,
             ActorRef<GatewayMessage> gateway) {
         this.group = group;
         this.bytesMax = bytesMax;
@@ -51,10 +51,10 @@ final class ChangesCursor implements WatchStage.Line, Watcher {
 
     @Override
     public void told(long answered, Told told) {
-        stream.run(() -> hear(answered, told));
+        stream.run(() -> onResponse(answered, told));
     }
 
-    private void hear(long answered, Told told) {
+    private void onResponse(long answered, Told told) {
         if (answered != number) {
             return;
         }
@@ -72,9 +72,9 @@ final class ChangesCursor implements WatchStage.Line, Watcher {
         return new WatchException.SlowSubscriber(
                 String.format(
                         Locale.ROOT,
-                        "The watcher of group %s was too slow: it would go on at index %,d, but this node remembers"
-                                + " only what it applied from index %,d on. Read the state and watch from the index"
-                                + " behind it; or raise murmuration.watch-bytes-max (%,d).",
+                        "A subscriber of group %s is too slow: it needs index %,d, but this node's history starts at"
+                                + " index %,d. Read the state and watch from the next index, or raise"
+                                + " murmuration.watch-bytes-max (%,d).",
                         group,
                         forgotten.from(),
                         forgotten.oldest(),
@@ -87,11 +87,11 @@ final class ChangesCursor implements WatchStage.Line, Watcher {
         return new WatchException.Compacted(
                 String.format(
                         Locale.ROOT,
-                        "Group %s cannot be watched from index %,d on this node, which %s: it remembers what it applied"
-                                + " from index %,d on. Read the state and watch from the index behind it.",
+                        "Group %s cannot be watched from index %,d on this node, which %s: its history starts at"
+                                + " index %,d. Read the state and watch from the next index.",
                         group,
                         forgotten.from(),
-                        forgotten.folded() ? "has applied more since" : "took that over as part of a snapshot",
+                        forgotten.folded() ? "has since discarded that entry" : "restored that index from a snapshot",
                         forgotten.oldest()),
                 forgotten.from(),
                 forgotten.oldest());
@@ -103,6 +103,6 @@ final class ChangesCursor implements WatchStage.Line, Watcher {
     }
 
     static WatchException closed(String group, String why) {
-        return new WatchException.Closed("Group " + group + " is not watched on this node any more: " + why);
+        return new WatchException.Closed("Group " + group + " can no longer be watched on this node: " + why);
     }
 }

@@ -7,20 +7,20 @@ import io.murmuration.actor.WatchMessage;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Who leads and who belongs to the group, whenever it is another value than the last one. */
-final class GroupCursor implements WatchStage.Line, GroupSubscriber {
+/** Fetches the group's leader and members whenever they differ from the last value delivered. */
+final class GroupCursor implements WatchStage.Cursor, GroupSubscriber {
     private final String group;
-    private final WatchStage.Hearing<GroupChange> stream;
+    private final WatchStage.Receiver<GroupChange> stream;
     private final ActorRef<GatewayMessage> gateway;
     private long seen;
 
-    GroupCursor(String group, WatchStage.Hearing<GroupChange> stream, ActorRef<GatewayMessage> gateway) {
+    GroupCursor(String group, WatchStage.Receiver<GroupChange> stream, ActorRef<GatewayMessage> gateway) {
         this.group = group;
         this.stream = stream;
         this.gateway = gateway;
     }
 
-    /** No: what was fetched before it is wanted would be old when it is. */
+    /** False, because a prefetched value would be stale by the time it is pulled. */
     @Override
     public boolean asksAtOnce() {
         return false;

@@ -11,27 +11,27 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest state, whenever it is another one than that of the last answer.
+ * Fetches the latest state whenever it differs from the last one delivered.
  *
  * @param <S> the type of the state
  */
-final class StatesCursor<S> implements WatchStage.Line, Watcher {
+final class StatesCursor<S> implements WatchStage.Cursor, Watcher {
     private static final long NONE = -1;
 
     private final String group;
-    private final WatchStage.Hearing<Indexed<S>> stream;
+    private final WatchStage.Receiver<Indexed<S>> stream;
     private final ActorRef<GatewayMessage> gateway;
     private long seen = NONE;
     private @Nullable Object source;
     private long number;
 
-    StatesCursor(String group, WatchStage.Hearing<Indexed<S>> stream, ActorRef<GatewayMessage> gateway) {
+    StatesCursor(String group, WatchStage.Receiver<Indexed<S>> stream, ActorRef<GatewayMessage> gateway) {
         this.group = group;
         this.stream = stream;
         this.gateway = gateway;
     }
 
-    /** No: what was fetched before it is wanted would be old when it is. */
+    /** False, because a prefetched state would be stale by the time it is pulled. */
     @Override
     public boolean asksAtOnce() {
         return false;
@@ -45,10 +45,10 @@ final class StatesCursor<S> implements WatchStage.Line, Watcher {
 
     @Override
     public void told(long answered, Told told) {
-        stream.run(() -> hear(answered, told));
+        stream.run(() -> onResponse(answered, told));
     }
 
-    private void hear(long answered, Told told) {
+    private void onResponse(long answered, Told told) {
         if (answered == number && told instanceof Told.State newest) {
             number++;
             seen = newest.index();
@@ -57,8 +57,7 @@ final class StatesCursor<S> implements WatchStage.Line, Watcher {
         }
     }
 
-    @SuppressWarnings(
-            "unchecked") // the Machine of this group holds states of the machine that the replica was made with
+    @SuppressWarnings("unchecked") // the group's state machine holds only states of type S
     private S stateOf(Told.State newest) {
         return (S) newest.state();
     }

@@ -18,11 +18,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Gateway's part of watching; mutable. It outlives the replica: a question that a Machine took with it is asked again
- * of the next one, so that a stream goes on where it was. It may be answered twice then; a stream ignores the number of
- * a question that it has an answer to.
- *
- * <p>Bounds: one question for each stream.
+ * Tracks a Gateway's stream subscribers and their pending requests, at most one per stream. It outlives the replica:
+ * when the state machine actor restarts, pending requests are resent, so each stream continues where it was. A request
+ * may then be answered twice, and the stream discards the duplicate by its number. Not thread-safe.
  */
 public final class Subscriptions {
     private final Set<Subscriber> joined = new LinkedHashSet<>();
@@ -80,13 +78,13 @@ public final class Subscriptions {
         }
     }
 
-    /** A Machine runs (again). */
+    /** The state machine actor has started or restarted: sends it the pending requests. */
     public void up(ActorRef<MachineMessage> next) {
         machine = next;
         questions.values().forEach(this::pass);
     }
 
-    /** No Machine runs: who asks waits for the next one. */
+    /** The state machine actor has stopped: requests wait for the next one. */
     public void down() {
         machine = null;
         leader = null;
@@ -99,7 +97,7 @@ public final class Subscriptions {
         groupMayHaveChanged();
     }
 
-    /** For good. */
+    /** Closes all current and future subscriptions. */
     public void close(String why) {
         closed = why;
         joined.forEach(subscriber -> subscriber.closed(why));

@@ -15,51 +15,53 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that asks for more when more is wanted, and for no more before: its back-pressure is that it does not ask.
- * It holds one answer at most.
+ * A stream source that requests more elements only on demand, which provides back-pressure. It buffers at most one
+ * response.
  *
- * @param <T> what it delivers
+ * @param <T> the element type
  */
 final class WatchStage<T> extends GraphStage<SourceShape<T>> {
-    /** Where one run of the stream has its answers from. All but {@link Subscriber#closed} on the stream's thread. */
-    interface Line extends Subscriber {
-        /** Asks for what comes next. Answered by {@link Hearing#deliver} or {@link Hearing#fail}. */
+    /**
+     * Fetches the elements for one run of the stream. Only {@link Subscriber#closed} is called off the stream's thread.
+     */
+    interface Cursor extends Subscriber {
+        /** Requests the next elements. The response goes to {@link Receiver#deliver} or {@link Receiver#fail}. */
         void ask();
 
-        /** Whether to ask when the stream starts, and not only when it wants something. */
+        /** Whether to send the first request when the stream starts, without waiting for demand. */
         boolean asksAtOnce();
     }
 
     /**
-     * The other end of a line.
+     * Receives what a {@link Cursor} fetches.
      *
-     * @param <T> what is delivered
+     * @param <T> the element type
      */
-    interface Hearing<T> {
-        /** Runs something on the stream's thread, unless the stream has ended. From any thread. */
-        void run(Runnable heard);
+    interface Receiver<T> {
+        /** Runs an action on the stream's thread, unless the stream has ended. Callable from any thread. */
+        void run(Runnable callback);
 
-        /** The answer to the last question. An empty one only asks to be asked again. */
+        /** Delivers the response to the last request. An empty response only triggers another request. */
         void deliver(List<T> answer);
 
-        /** Ends the stream. */
+        /** Fails the stream. */
         void fail(Throwable why);
     }
 
     private final WatchStreams<?> streams;
-    private final Function<Hearing<T>, Line> lines;
+    private final Function<Receiver<T>, Cursor> cursors;
     private final Outlet<T> out = Outlet.create("watch.out");
     private final SourceShape<T> shape = SourceShape.of(out);
 
     /**
-     * A stream that is not run yet.
+     * Creates a stage.
      *
-     * @param streams whom each run joins
-     * @param lines makes the line of one run
+     * @param streams the registry that each run joins
+     * @param cursors creates the cursor of one run
      */
-    WatchStage(WatchStreams<?> streams, Function<Hearing<T>, Line> lines) {
+    WatchStage(WatchStreams<?> streams, Function<Receiver<T>, Cursor> cursors) {
         this.streams = streams;
-        this.lines = lines;
+        this.cursors = cursors;
     }
 
     @Override
@@ -70,16 +72,15 @@ final class WatchStage<T> extends GraphStage<SourceShape<T>> {
     @Override
     public GraphStageLogic createLogic(Attributes inherited) {
         Logic logic = new Logic();
-        // Not in preStart, which comes later and on another thread: what the caller asks of the group next would be
-        // missed.
+        // Not in preStart, which runs later on another thread: the stream could miss the caller's next command.
         logic.open();
         return logic;
     }
 
-    private final class Logic extends GraphStageLogic implements Hearing<T> {
-        private final Queue<T> here = new ArrayDeque<>();
-        private final AsyncCallback<Runnable> heard = createAsyncCallback(Runnable::run);
-        private @Nullable Line line;
+    private final class Logic extends GraphStageLogic implements Receiver<T> {
+        private final Queue<T> buffer = new ArrayDeque<>();
+        private final AsyncCallback<Runnable> callback = createAsyncCallback(Runnable::run);
+        private @Nullable Cursor cursor;
         private boolean asking;
 
         Logic() {
@@ -93,8 +94,8 @@ final class WatchStage<T> extends GraphStage<SourceShape<T>> {
         }
 
         void open() {
-            Line opened = lines.apply(this);
-            line = opened;
+            Cursor opened = cursors.apply(this);
+            cursor = opened;
             streams.join(opened);
             if (opened.asksAtOnce()) {
                 ask();
@@ -103,13 +104,13 @@ final class WatchStage<T> extends GraphStage<SourceShape<T>> {
 
         @Override
         public void postStop() {
-            if (line != null) {
-                streams.leave(line);
+            if (cursor != null) {
+                streams.leave(cursor);
             }
         }
 
         private void more() {
-            T next = here.poll();
+            T next = buffer.poll();
             if (next != null) {
                 push(out, next);
             } else {
@@ -118,21 +119,21 @@ final class WatchStage<T> extends GraphStage<SourceShape<T>> {
         }
 
         private void ask() {
-            if (!asking && line != null) {
+            if (!asking && cursor != null) {
                 asking = true;
-                line.ask();
+                cursor.ask();
             }
         }
 
         @Override
         public void run(Runnable what) {
-            heard.invoke(what);
+            callback.invoke(what);
         }
 
         @Override
         public void deliver(List<T> answer) {
             asking = false;
-            here.addAll(answer);
+            buffer.addAll(answer);
             if (isAvailable(out)) {
                 more();
             }

@@ -14,8 +14,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The face of a {@code Gateway} for those who watch. Knows all streams that run, so that none is forgotten when the
- * Gateway stops with messages in its mailbox. Thread-safe.
+ * Creates a {@code Gateway}'s streams. It tracks all running streams, so that each is closed even if the Gateway stops
+ * with unprocessed messages in its mailbox. Thread-safe.
  *
  * @param <S> the type of the state
  */
@@ -46,8 +46,8 @@ public final class WatchStreams<S> {
 
     private Source<Changed, NotUsed> changesFrom(long from) {
         if (bytesMax == 0) {
-            throw new IllegalStateException("The commands of group " + group + " cannot be watched on this node, since"
-                    + " murmuration.watch-bytes-max is 0; raise it.");
+            throw new IllegalStateException("The commands of group " + group + " cannot be watched on this node,"
+                    + " because murmuration.watch-bytes-max is 0. Raise it.");
         }
         return Source.fromGraph(
                 new WatchStage<Changed>(this, stream -> new ChangesCursor(group, bytesMax, from, stream, gateway)));
@@ -61,7 +61,7 @@ public final class WatchStreams<S> {
         return Source.fromGraph(new WatchStage<GroupChange>(this, stream -> new GroupCursor(group, stream, gateway)));
     }
 
-    /** A stream runs. It is closed if the Gateway has stopped, or stops before it has read of it. */
+    /** Registers a stream. It is closed if the Gateway has stopped, or stops before handling the registration. */
     void join(Subscriber subscriber) {
         running.add(subscriber);
         gateway.tell(new WatchMessage.Join(subscriber));
@@ -76,7 +76,7 @@ public final class WatchStreams<S> {
         gateway.tell(new WatchMessage.Leave(subscriber));
     }
 
-    /** On the Gateway's thread, when it has stopped. */
+    /** Closes all streams. Called on the Gateway's thread when it has stopped. */
     public void stop(String why) {
         stopped = why;
         running.forEach(subscriber -> subscriber.closed(why));

@@ -197,12 +197,12 @@ class EventLoopGroupTest {
         EventLoop loop = before.get(10, SECONDS);
         Thread waiting = thread.get();
         Awaitility.await().until(() -> waiting.getState() == Thread.State.WAITING);
-        loops.look();
-        loops.look();
-        loops.look();
+        loops.checkForStall();
+        loops.checkForStall();
+        loops.checkForStall();
         assertThat(next).isNotDone();
 
-        loops.look();
+        loops.checkForStall();
 
         assertThat(next.get(10, SECONDS)).isSameAs(loop);
         end.complete(null);
@@ -226,11 +226,11 @@ class EventLoopGroupTest {
         loops.execute(() -> next.complete(null));
         began.get(10, SECONDS);
         for (int i = 0; i < 10; i++) {
-            loops.look();
+            loops.checkForStall();
         }
         assertThat(next).isNotDone();
 
-        loops.look();
+        loops.checkForStall();
 
         next.get(10, SECONDS);
         end.complete(null);
@@ -256,7 +256,7 @@ class EventLoopGroupTest {
         }
         // So often that it meets short tasks too, and their ends.
         while (ran.get() < tasks) {
-            loops.look();
+            loops.checkForStall();
         }
         loops.shutdown();
         assertThat(loops.awaitTermination(10, SECONDS)).isTrue();
@@ -393,15 +393,15 @@ class EventLoopGroupTest {
         assertThat(order).containsExactly("flush", "next task");
     }
 
-    private static EventLoop.Guest guest(Runnable task) {
-        return new EventLoop.Guest() {
+    private static EventLoop.UserTask guest(Runnable task) {
+        return new EventLoop.UserTask() {
             @Override
             public void run() {
                 task.run();
             }
 
             @Override
-            public void outstayed() {
+            public void onStall() {
                 throw new AssertionError("It took long.");
             }
         };

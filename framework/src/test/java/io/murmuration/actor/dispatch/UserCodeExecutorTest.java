@@ -50,7 +50,7 @@ class UserCodeExecutorTest {
             assertThat(isOnTheLoop(UserCodeExecutor.SLOW_NANOS + nanos)).isTrue();
         }
 
-        assertThat(isOnTheLoop(UserCodeExecutor.APART_NANOS - 1)).isFalse();
+        assertThat(isOnTheLoop(UserCodeExecutor.FALLBACK_NANOS - 1)).isFalse();
         assertThat(isOnTheLoop(1)).isFalse();
         assertThat(isOnTheLoop(0)).isTrue();
     }
@@ -65,7 +65,7 @@ class UserCodeExecutorTest {
         }));
         began.get(10, SECONDS);
         for (int i = 0; i < 11; i++) {
-            loops.look();
+            loops.checkForStall();
         }
 
         assertThat(isOnTheLoop(0)).isFalse();
@@ -88,11 +88,11 @@ class UserCodeExecutorTest {
         began.get(10, SECONDS);
 
         for (int i = 0; i < 11; i++) {
-            loops.look();
+            loops.checkForStall();
         }
 
         assertThat(queuedOnLoop.get(10, SECONDS)).isFalse();
-        assertThat(isOnTheLoop(others, () -> now.addAndGet(UserCodeExecutor.APART_NANOS)))
+        assertThat(isOnTheLoop(others, () -> now.addAndGet(UserCodeExecutor.FALLBACK_NANOS)))
                 .isFalse();
         assertThat(isOnTheLoop(others, () -> {})).isTrue();
         end.complete(null);

@@ -151,7 +151,7 @@ final class LinkFuzzTest {
         while (pipe.unread.hasRemaining()) {
             link.readable(frame -> {
                 if (link.other == null) {
-                    links.opened(LinkGreeting.decode(frame, links.token).speaker(), link);
+                    links.opened(LinkGreeting.decode(frame, links.token).sender(), link);
                 } else {
                     links.received(frame);
                 }

@@ -245,7 +245,7 @@ class LinkPortTest {
         long before = direct.getTotalCapacity();
         List<Socket> idle = new ArrayList<>();
         try {
-            for (int i = 0; i < 3 * LinkPort.STRANGERS_MAX; i++) {
+            for (int i = 0; i < 3 * LinkPort.HANDSHAKES_MAX; i++) {
                 idle.add(new Socket(InetAddress.getLoopbackAddress(), b.at().getPort()));
             }
 
