@@ -25,8 +25,9 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 
 /**
- * Reads what replicas have stored where no group runs: for tools that look into a journal. A replica never uses it, for
- * here bytes may name a class to be loaded, if it is a {@link Command}. Thread-safe.
+ * Decodes stored journal records, snapshot headers and commands without a running group, for tools that inspect a
+ * journal. Replicas never use it, because it loads the class that a stored manifest names. It decodes such a class only
+ * if it is a {@link Command}. Thread-safe.
  *
  * @since 0.1.0
  */
@@ -39,11 +40,11 @@ public final class StoredForms {
     private final Map<String, CborMapping> forms = new ConcurrentHashMap<>();
 
     /**
-     * What a stored snapshot begins with.
+     * The header of a stored snapshot.
      *
      * @param group the id of its group
      * @param last the last entry that it includes
-     * @param members the members in force there
+     * @param members the group's configuration at that entry
      */
     public record SnapshotHead(UUID group, EntryId last, Members members) {}
 
@@ -54,10 +55,10 @@ public final class StoredForms {
     }
 
     /**
-     * Reads commands by the serialization of an ActorSystem, which need not do anything else.
+     * Creates a reader that decodes commands with an ActorSystem's serialization. The system need not run any group.
      *
-     * @param system the system
-     * @return a reader of commands
+     * @param system the ActorSystem whose serializers and class loader are used
+     * @return the reader
      */
     public static StoredForms of(ClassicActorSystemProvider system) {
         ActorSystem classic = system.classicSystem();
@@ -69,18 +70,18 @@ public final class StoredForms {
     }
 
     /**
-     * Reads a record of a replica's journal. Needs no ActorSystem.
+     * Decodes a record of a replica's journal. Needs no ActorSystem.
      *
      * @param serializer the identifier of the serializer that wrote it
      * @param manifest its manifest
      * @param bytes its bytes
      * @return the record
-     * @throws CodecException if it is none, or of another version
+     * @throws CodecException if the bytes are not a valid record, or have an unsupported version
      */
     public static StoreRecord record(int serializer, String manifest, byte[] bytes) {
         if (serializer != RecordSerializer.IDENTIFIER) {
             throw new CodecException(
-                    "Bytes of the serializer " + serializer + " are no record of a replica; those have "
+                    "Bytes of serializer " + serializer + " are not a replica's journal record, which uses serializer "
                             + RecordSerializer.IDENTIFIER + ".",
                     null);
         }
@@ -92,11 +93,11 @@ public final class StoredForms {
     }
 
     /**
-     * Reads the beginning of a stored snapshot. Needs no ActorSystem.
+     * Decodes the header of a stored snapshot. Needs no ActorSystem.
      *
-     * @param beginning its first bytes; some hundred for each member are enough
-     * @return what it begins with
-     * @throws CodecException if it is no snapshot of a replica, or of another version
+     * @param beginning the snapshot's first bytes; a few hundred per member are enough
+     * @return the header
+     * @throws CodecException if the bytes are not a replica's snapshot, or have an unsupported version
      */
     public static SnapshotHead snapshotHead(ByteBuffer beginning) {
         try {
@@ -108,10 +109,9 @@ public final class StoredForms {
     }
 
     /**
-     * Says whether a command was written by {@code murmuration-cbor}, so that its bytes can be read as CBOR without its
-     * class.
+     * Checks whether {@code murmuration-cbor} wrote a command. If so, its bytes can be read as CBOR without its class.
      *
-     * @param command the command
+     * @param command the stored command
      * @return whether it is plain CBOR
      */
     public static boolean isCbor(Encoded command) {
@@ -119,11 +119,12 @@ public final class StoredForms {
     }
 
     /**
-     * Reads a command. Its class must be there, and so must the serializer if the configuration names one for it.
+     * Decodes a command. Its class must be on the class path, as must any serializer that the configuration binds it
+     * to.
      *
-     * @param command the command as it is stored
-     * @return the command
-     * @throws CodecException if it cannot be read here, with the reason
+     * @param command the stored command
+     * @return the decoded command
+     * @throws CodecException if it cannot be decoded; the message gives the reason
      */
     public Object command(Encoded command) {
         try {
@@ -153,11 +154,11 @@ public final class StoredForms {
         return form;
     }
 
-    /** Nothing of the class runs before it is known to be a command. */
+    /** Loads the class without initializing it, so none of its code runs before it is known to be a command. */
     private Class<?> classOf(String manifest) throws ClassNotFoundException {
         Class<?> type = Class.forName(manifest, false, loader);
         if (!Command.class.isAssignableFrom(type)) {
-            throw new CodecException(manifest + " is no Command, so it is not read.", null);
+            throw new CodecException(manifest + " is not a Command, so it is not decoded.", null);
         }
         return type;
     }

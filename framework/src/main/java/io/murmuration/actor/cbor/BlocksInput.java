@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.util.Iterator;
 import java.util.Objects;
 
-/** Mutable. Reads one block after the other. */
+/** Reads {@link Blocks} as a stream. Not thread-safe. */
 public final class BlocksInput extends InputStream {
     private final Iterator<byte[]> rest;
     private byte[] open = {};
@@ -17,7 +17,7 @@ public final class BlocksInput extends InputStream {
 
     @Override
     public int read() {
-        return turn() ? open[used++] & 0xFF : -1;
+        return advanceBlock() ? open[used++] & 0xFF : -1;
     }
 
     @Override
@@ -26,7 +26,7 @@ public final class BlocksInput extends InputStream {
         if (length == 0) {
             return 0;
         }
-        if (!turn()) {
+        if (!advanceBlock()) {
             return -1;
         }
         int some = Math.min(length, open.length - used);
@@ -35,8 +35,8 @@ public final class BlocksInput extends InputStream {
         return some;
     }
 
-    /** No block is empty. */
-    private boolean turn() {
+    /** Moves to the next block if needed, and returns false at the end. Relies on no block being empty. */
+    private boolean advanceBlock() {
         if (used == open.length && rest.hasNext()) {
             open = rest.next();
             used = 0;

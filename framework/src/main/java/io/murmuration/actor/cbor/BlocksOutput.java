@@ -4,7 +4,7 @@ import io.murmuration.core.model.Blocks;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Mutable. What is written goes into blocks. An encoder that exceeds the bound is stopped by an exception. */
+/** Writes a stream into {@link Blocks}, and throws as soon as it exceeds a size limit. Not thread-safe. */
 public final class BlocksOutput extends OutputStream {
     private final Blocks.Builder builder;
 
@@ -38,7 +38,7 @@ public final class BlocksOutput extends OutputStream {
         return builder.build();
     }
 
-    /** Jackson lets this one through as it is. */
+    /** Uses an IOException, because Jackson propagates it unwrapped. */
     private static IOException tooLarge(Blocks.TooLargeException cause) {
         return new IOException(cause.getMessage(), cause);
     }

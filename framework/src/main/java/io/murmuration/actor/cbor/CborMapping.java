@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** How {@code murmuration-cbor} writes and reads the values of one declared type. Thread-safe. */
+/** Writes and reads the values of one declared type for {@code murmuration-cbor}. Thread-safe. */
 public final class CborMapping {
 
     private final String manifest;
@@ -41,9 +41,11 @@ public final class CborMapping {
     }
 
     /**
-     * @param plain the user's mapper
-     * @param tagged the same with {@link TaggedEncodingModule}
-     * @param sorting the same with {@link SortedModule} too
+     * Creates the mapping of a type.
+     *
+     * @param plain the application's mapper
+     * @param tagged that mapper with {@link TaggedEncodingModule}
+     * @param sorting that mapper with {@link SortedModule} as well
      */
     CborMapping(JavaType type, ObjectMapper plain, ObjectMapper tagged, ObjectMapper sorting) {
         // Interned like the manifests that are read, so that a lookup compares no characters.
@@ -90,7 +92,7 @@ public final class CborMapping {
         }
     }
 
-    /** Writes in exactly this mode, and notes the large containers if asked to. */
+    /** Writes in exactly this mode, and records the large containers in {@code large} unless it is null. */
     public void write(Object value, WriteMode mode, OutputStream to, @Nullable LargeContainers large)
             throws IOException {
         ObjectWriter writer = Objects.requireNonNull(writers.get(mode));

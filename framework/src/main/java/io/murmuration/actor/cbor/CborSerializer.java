@@ -18,12 +18,12 @@ import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 import scala.Option;
 
 /**
- * {@code murmuration-cbor}: users' records and sealed types by Jackson, as CBOR. The manifest is the name of a type. It
- * takes only the types that started groups have registered: a manifest is looked up among them and never loaded as a
- * class. Thread-safe.
+ * Implements {@code murmuration-cbor}, which serializes the application's records and sealed types as CBOR with
+ * Jackson. The manifest is a type name. It is looked up among the types that started groups have registered, and is
+ * never loaded as a class. Thread-safe.
  */
 public class CborSerializer extends SerializerWithStringManifest {
-    /** On disk with each command: not configurable. */
+    /** Stored with each command, so it is not configurable. */
     public static final int IDENTIFIER = 7713;
 
     private static final String NAME = "murmuration-cbor";
@@ -35,9 +35,9 @@ public class CborSerializer extends SerializerWithStringManifest {
     private final Map<String, CborMapping> allowed = new ConcurrentHashMap<>();
 
     /**
-     * Made by Pekko, once for a system.
+     * Called by Pekko, once per ActorSystem.
      *
-     * @param system gives the mapper's configuration
+     * @param system provides the mapper's configuration
      */
     protected CborSerializer(ExtendedActorSystem system) {
         this.plain = JacksonObjectMapperProvider.get(system)
@@ -50,10 +50,10 @@ public class CborSerializer extends SerializerWithStringManifest {
     }
 
     /**
-     * The one of an ActorSystem.
+     * Finds the serializer of an ActorSystem.
      *
      * @param serialization that system's serialization
-     * @return the instance that Pekko made
+     * @return the instance that Pekko created
      * @throws IllegalStateException if another serializer has its identifier
      */
     public static CborSerializer of(Serialization serialization) {
@@ -62,7 +62,7 @@ public class CborSerializer extends SerializerWithStringManifest {
             return cbor;
         }
         throw new IllegalStateException("The Pekko serializer with the identifier " + IDENTIFIER + " is not "
-                + CborSerializer.class.getName() + "; give yours another identifier, and keep Murmuration's"
+                + CborSerializer.class.getName() + ". Give your serializer another identifier, and keep Murmuration's"
                 + " reference.conf on the classpath.");
     }
 
@@ -80,19 +80,19 @@ public class CborSerializer extends SerializerWithStringManifest {
     }
 
     /**
-     * How values of a type are written and read. Does not allow the type yet.
+     * Creates the mapping of a type, without registering it.
      *
      * @param type the type, with its arguments if it is generic
-     * @return its form
+     * @return its mapping
      */
     public CborMapping form(JavaType type) {
         return new CborMapping(type, plain, mapper, sorting);
     }
 
     /**
-     * Allows types of a group that is being started.
+     * Registers the types of a group that is starting.
      *
-     * @param forms the forms of the types
+     * @param forms the mappings of the types
      */
     public void allow(Collection<CborMapping> forms) {
         forms.forEach(form -> allowed.put(form.manifest(), form));
@@ -134,8 +134,8 @@ public class CborSerializer extends SerializerWithStringManifest {
     private CborMapping allowed(String manifest) throws NotSerializableException {
         CborMapping form = allowed.get(manifest);
         if (form == null) {
-            throw new NotSerializableException(NAME + " takes only the commands, replies and states of groups that were"
-                    + " started on this node; " + manifest + " is none of them.");
+            throw new NotSerializableException(NAME + " accepts only the commands, replies and states of groups that"
+                    + " were started on this node; " + manifest + " is not one of them.");
         }
         return form;
     }

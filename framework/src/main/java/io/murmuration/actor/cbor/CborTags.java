@@ -22,13 +22,13 @@ public final class CborTags {
 
     static final int LAST_CONTAINER = 0xE9FF;
 
-    /** A text in which unpaired surrogates and backslashes are escaped. */
+    /** A string in which unpaired surrogates and backslashes are escaped. */
     static final int ESCAPED_TEXT = 0xEA00;
 
-    /** A relative {@code Path} or {@code File}, as its text. */
+    /** A relative {@code Path} or {@code File}, as a string. */
     static final int RELATIVE_PATH = 0xEA01;
 
-    /** A {@code java.sql.Timestamp}, as the text of its instant. */
+    /** A {@code java.sql.Timestamp}, as its instant in ISO-8601 format. */
     static final int TIMESTAMP = 0xEA02;
 
     /** A {@code BitSet}, as its little-endian bytes. */

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a {@link RoundTrip} that compares two collections or two maps. */
+/** Compares two collections or two maps for a {@link RoundTrip}. */
 final class ContainerComparison {
 
     private static final int HASH_DEPTH = 8;
@@ -32,8 +32,8 @@ final class ContainerComparison {
             List.of("org.pcollections.", "com.google.common.collect.", "kotlin.", "scala.");
 
     /**
-     * A hash map is restored from a snapshot as a {@code LinkedHashMap}, so the order of this view may be an accident.
-     * Refusing to lose it would refuse a reply after a restart that was accepted before.
+     * A hash map is restored from a snapshot as a {@code LinkedHashMap}, so the order of its key set may be incidental.
+     * Insisting on that order would reject, after a restart, a reply that was accepted before.
      */
     private static final Class<?> LINKED_KEYS = new LinkedHashMap<>().keySet().getClass();
 
@@ -88,7 +88,7 @@ final class ContainerComparison {
         if (before instanceof BlockingQueue<?> one
                 && after instanceof BlockingQueue<?> copy
                 && one.remainingCapacity() != copy.remainingCapacity()) {
-            return Difference.of("came back with another capacity");
+            return Difference.of("came back with a different capacity");
         }
         Severity severity = null;
         if (order.sorted() && !other.sorted()) {
@@ -104,7 +104,7 @@ final class ContainerComparison {
         if (before.getClass() != after.getClass() && hasOwnBehavior(before)) {
             severity = Severity.DIFFERENT;
         } else if (order.defined() && !other.defined()) {
-            // The same hash order here means the same on every node only if hash codes are the same everywhere.
+            // A matching hash order here carries over to other nodes only if hash codes are the same in every JVM.
             boolean stable = keys.size() <= 1
                     || before.getClass() == LINKED_KEYS
                     || keys.stream().allMatch(key -> key instanceof String || key instanceof Number);
@@ -143,7 +143,7 @@ final class ContainerComparison {
                 || Stream.of(type.getDeclaredMethods()).anyMatch(method -> !method.isSynthetic());
     }
 
-    /** A constructor that sorts with a lambda makes a new one each time. The order of the elements is compared too. */
+    /** Compares by class, because a lambda may be a new object each time. The element order is compared separately. */
     private static boolean isSame(@Nullable Comparator<?> one, @Nullable Comparator<?> other) {
         if (StockComparators.isNatural(one) || StockComparators.isNatural(other)) {
             return StockComparators.isNatural(one) && StockComparators.isNatural(other);
@@ -211,7 +211,7 @@ final class ContainerComparison {
         }
         return nearest != null
                 ? nearest
-                : Difference.of("did not come back as it was").under(step(key));
+                : Difference.of("has no match in the decoded copy").under(step(key));
     }
 
     private @Nullable Difference ofValues(@Nullable Object entry, @Nullable Object copy) {

@@ -26,17 +26,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A class of collection or map that the tagged encoding preserves.
  *
- * @param id its number in a tag; stored, so never changed
+ * @param id its number in a tag; stored, so it never changes
  * @param type the class that is decoded
- * @param empty makes the collection or map that decoded elements are added to
- * @param finish turns that into the result
+ * @param empty creates the collection or map that decoded elements are added to
+ * @param finish converts the filled container into the result
  */
 record ContainerKind(int id, Class<?> type, Factory empty, Finisher finish) {
 
-    /** Makes an empty, modifiable collection or map. */
+    /** Creates an empty, modifiable collection or map. */
     @FunctionalInterface
     interface Factory {
-        /** The element type is that of the keys, for a map. */
+        /** For a map, {@code elementType} is the key type. */
         Object create(@Nullable Comparator<Object> comparator, Class<?> elementType);
     }
 
@@ -78,7 +78,7 @@ record ContainerKind(int id, Class<?> type, Factory empty, Finisher finish) {
         return LINKED_MAP.equals(kind) && isAccessOrdered((LinkedHashMap<?, ?>) container) ? ACCESS_ORDERED_MAP : kind;
     }
 
-    /** The tag of a collection or map. Another class is decoded as the JDK class that behaves most like it. */
+    /** The tag of a collection or map. An unsupported class gets the tag of the JDK class that behaves most like it. */
     static int tagOf(Object container) {
         ContainerKind kind = exactly(container);
         ContainerOrder order = ContainerOrder.of(container);
@@ -88,7 +88,7 @@ record ContainerKind(int id, Class<?> type, Factory empty, Finisher finish) {
             return (container instanceof Map ? LINKED_MAP : container instanceof Set ? LINKED_SET : LIST).tag();
         }
         if (HASH_MAP.equals(kind) && !((Map<?, ?>) container).isEmpty()) {
-            // The copy then iterates as the original does, and alike on every node.
+            // The copy then iterates in the original's order on every node.
             return LINKED_MAP.tag();
         }
         if (kind != null) {
@@ -175,7 +175,7 @@ record ContainerKind(int id, Class<?> type, Factory empty, Finisher finish) {
         return new EnumMap<>(key);
     }
 
-    /** The JDK has no accessor for this, but a clone behaves alike. */
+    /** The JDK has no accessor for this, so it probes a clone. */
     @SuppressWarnings("unchecked") // the clone is discarded
     private static boolean isAccessOrdered(LinkedHashMap<?, ?> map) {
         Map<Object, Object> probe = (Map<Object, Object>) map.clone();

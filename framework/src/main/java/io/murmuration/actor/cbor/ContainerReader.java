@@ -51,7 +51,7 @@ final class ContainerReader extends JsonDeserializer<Object> implements Contextu
     /** Null if Jackson cannot decode the declared type. */
     private final @Nullable JsonDeserializer<Object> standard;
 
-    // Made on first use. They add elements to any collection or map.
+    // Created on first use. They add elements to any collection or map.
     private volatile @Nullable JsonDeserializer<Object> elements;
     private volatile @Nullable JsonDeserializer<Object> pairs;
 
@@ -119,7 +119,10 @@ final class ContainerReader extends JsonDeserializer<Object> implements Contextu
         return kind.finish().apply(filled, comparator);
     }
 
-    /** A client may lack PCollections. It gets the JDK class with the same order, as does a type that was changed. */
+    /**
+     * The kind to decode. Falls back to the JDK class with the same order if PCollections is absent, as it may be on a
+     * client, or if the declared type has changed.
+     */
     private @Nullable ContainerKind kindOf(int tag) {
         ContainerKind kind = ContainerKind.ofTag(tag);
         if (kind == null) {

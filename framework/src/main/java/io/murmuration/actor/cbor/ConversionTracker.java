@@ -13,9 +13,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable; for one decoding. Collects the fields whose stored value Jackson has converted to another type, such as
- * 19.99 to a long. A conversion is legitimate if the type itself writes the field that way, for example a number as
- * text by an annotation. So the decoded value is encoded again, and those fields must hold what was stored.
+ * Collects the fields whose stored value Jackson converted to another type during one decoding, such as 19.99 to a
+ * long. A conversion is legitimate if the type itself writes the field that way, for example a number as a string by an
+ * annotation. The decoded value is therefore encoded again, and those fields must match what was stored. Not
+ * thread-safe.
  */
 final class ConversionTracker {
 

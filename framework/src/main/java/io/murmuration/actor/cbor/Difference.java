@@ -4,12 +4,12 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a decoded value differs from the original.
+ * Describes how a decoded value differs from the original.
  *
- * @param severity how much that matters
- * @param path the way from the compared value to the part that differs, such as {@code .bids[7].owner}
- * @param fields the same without indices and keys, such as {@code .bids[].owner}
- * @param what what became of that part
+ * @param severity how much the difference matters
+ * @param path the path from the compared value to the part that differs, such as {@code .bids[7].owner}
+ * @param fields the path without indices and keys, such as {@code .bids[].owner}
+ * @param what how that part changed
  */
 public record Difference(Severity severity, String path, String fields, String what) {
 
@@ -17,11 +17,11 @@ public record Difference(Severity severity, String path, String fields, String w
 
     /** In ascending order. */
     public enum Severity {
-        /** A collection has another class, but the same contents in the same, defined order. */
+        /** A collection has a different class, but the same contents in the same, defined order. */
         CLASS_ONLY,
         /** It reads the same, but may behave differently once it is modified. Acceptable in a command or a reply. */
         READS_ALIKE,
-        /** Another value, type, order or comparator. */
+        /** A different value, type, order or comparator. */
         DIFFERENT
     }
 
@@ -51,7 +51,7 @@ public record Difference(Severity severity, String path, String fields, String w
         return difference != null && difference.severity == Severity.DIFFERENT;
     }
 
-    /** A value for a message: short, and on one line. */
+    /** Formats a value for an error message: truncated, and on one line. */
     static String describe(@Nullable Object value) {
         String text = value instanceof String ? "\"" + value + "\"" : String.valueOf(value);
         StringBuilder shown = new StringBuilder();
@@ -71,7 +71,10 @@ public record Difference(Severity severity, String path, String fields, String w
         return SealedTypes.classOf(root).getSimpleName() + path + " " + what;
     }
 
-    /** The path without indices and keys, which depend on the iteration order of hash collections. */
+    /**
+     * The path without indices and keys, which depend on the iteration order of hash collections. It becomes part of a
+     * cached reply, which is replicated state.
+     */
     public String fields(Object root) {
         return (root instanceof Record ? root.getClass().getSimpleName() : "reply") + fields;
     }

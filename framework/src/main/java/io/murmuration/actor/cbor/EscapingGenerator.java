@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** Writes texts with unpaired surrogates, which UTF-8 cannot hold. A text that is cut inside an emoji has one. */
+/** Escapes unpaired surrogates, which UTF-8 cannot represent. A string that is cut inside an emoji has one. */
 public final class EscapingGenerator extends JsonGeneratorDelegate {
 
     private static final String ESCAPE = "\\u";
@@ -25,7 +25,7 @@ public final class EscapingGenerator extends JsonGeneratorDelegate {
         return false;
     }
 
-    /** The reverse of what {@link #writeString(String)} does to a text that it tags. */
+    /** Reverses the escaping that {@link #writeString(String)} applies to a string that it tags. */
     static String unescape(String escaped) {
         StringBuilder text = new StringBuilder(escaped.length());
         int at = 0;

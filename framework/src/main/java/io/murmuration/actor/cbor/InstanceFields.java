@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The instance fields of users' classes, by reflection. Thread-safe. */
+/** Reads the instance fields of application classes by reflection. Thread-safe. */
 public final class InstanceFields {
 
     private static final ClassValue<InstanceFields> BY_CLASS = new ClassValue<>() {
@@ -58,7 +58,7 @@ public final class InstanceFields {
         return fields;
     }
 
-    /** Whether there are no others, such as those that a class of the JDK declares. */
+    /** Whether all fields are readable. Those that a JDK class declares are not. */
     boolean isComplete() {
         return complete;
     }

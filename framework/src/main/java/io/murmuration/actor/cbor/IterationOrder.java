@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Mutable: finds out whether equal values of a type may be encoded as different bytes, because a map or a set in them
- * iterates in another order. When in doubt, they may: then they are only slower to compare.
+ * Determines whether equal values of a type may encode to different bytes because a map or set in them iterates in a
+ * different order. When in doubt it answers yes, which only makes the comparison slower. Not thread-safe.
  */
 public final class IterationOrder {
     private final ObjectMapper mapper;

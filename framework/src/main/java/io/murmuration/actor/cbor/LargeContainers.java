@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable; for one verification. Keeps the decoded copy of a state small. The encoder notes where each large collection
- * or map begins. The decoder compares each of its elements with the original at once, and keeps the original if they
- * match, so the copy consists of little more than the containers.
+ * Keeps the decoded copy of a state small during one verification. The encoder records where each large collection or
+ * map begins. The decoder compares each of its elements with the original at once, and keeps the original if they
+ * match, so the copy consists of little more than the containers. Not thread-safe.
  */
 public final class LargeContainers {
 
@@ -27,7 +27,11 @@ public final class LargeContainers {
     private final RoundTrip roundTrip;
     private final Map<Long, Object> byPosition = new HashMap<>();
 
-    /** @param flushed how many bytes the generator has passed to its stream */
+    /**
+     * Creates an empty index.
+     *
+     * @param flushed returns how many bytes the generator has passed to its stream
+     */
     public LargeContainers(LongSupplier flushed, RoundTrip roundTrip) {
         this.flushed = flushed;
         this.roundTrip = roundTrip;

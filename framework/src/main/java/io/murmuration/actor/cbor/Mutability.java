@@ -104,7 +104,10 @@ public final class Mutability {
         }
     }
 
-    /** For a part of a state, such as a reply. An unmodifiable view in it may show a collection that folds modify. */
+    /**
+     * Like {@code isImmutable}, for a part of a state, such as a reply. An unmodifiable view counts as mutable here,
+     * because folds may modify the collection that it wraps.
+     */
     public static boolean isConstant(Object value) {
         return new Mutability(false).isImmutable(value, 0);
     }

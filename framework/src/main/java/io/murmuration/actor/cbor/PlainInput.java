@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of CBOR (RFC 8949) of which a {@link PlainRecordReader} is made; mutable, on the hot path. Each method
- * reads one value, or returns null if something else is there; then nothing more must be read.
+ * Reads the subset of CBOR (RFC 8949) that {@link PlainRecordReader} needs, on the hot path. Each method reads one
+ * value, or returns null if the input holds something else, after which the caller must stop reading. Not thread-safe.
  */
 final class PlainInput {
     private static final int UNSIGNED = 0;
@@ -18,7 +18,10 @@ final class PlainInput {
     static final byte TRUE = (byte) 0xF5;
     static final byte FLOAT64 = (byte) 0xFB;
 
-    /** The first byte has five bits for a number: from this one on they say in how many bytes it follows. */
+    /**
+     * The low five bits of the first byte are the argument. From this value on, they give the size of an argument that
+     * follows.
+     */
     static final int FOLLOWS = 24;
 
     private static final int FOLLOWS_IN_8 = 27;
@@ -30,7 +33,7 @@ final class PlainInput {
         this.bytes = bytes;
     }
 
-    /** A short text as it is encoded. */
+    /** Encodes a string of at most 23 bytes. */
     static byte[] textOf(byte[] utf8) {
         byte[] text = new byte[utf8.length + 1];
         text[0] = (byte) (TEXT << 5 | utf8.length);
@@ -72,7 +75,7 @@ final class PlainInput {
     }
 
     @Nullable
-    Boolean truth() {
+    Boolean bool() {
         if (at == bytes.length || (bytes[at] != TRUE && bytes[at] != FALSE)) {
             return null;
         }
@@ -95,7 +98,7 @@ final class PlainInput {
         return Arrays.copyOfRange(bytes, at - length, at);
     }
 
-    /** Whatever is not ASCII is for Jackson, which knows what is no UTF-8. */
+    /** Reads an ASCII string. Other strings are left to Jackson, which validates UTF-8. */
     @Nullable
     String ascii() {
         int length = type() == TEXT ? length() : -1;
@@ -112,18 +115,18 @@ final class PlainInput {
         return new String(bytes, start, length, StandardCharsets.ISO_8859_1);
     }
 
-    /** The major type of what is next, or -1 at the end. */
+    /** The major type of the next item, or -1 at the end. */
     private int type() {
         return at < bytes.length ? (bytes[at] & 0xFF) >>> 5 : -1;
     }
 
-    /** A length for which there are enough bytes, or -1. */
+    /** Reads a length, or returns -1 if it is invalid or exceeds the remaining bytes. */
     private int length() {
         long length = argument();
         return length <= bytes.length - at ? (int) length : -1;
     }
 
-    /** The number in the first byte or behind it; -1 if there is none, or it has 64 bits. */
+    /** Reads the argument in or after the first byte. Returns -1 if there is none, or if it needs all 64 bits. */
     private long argument() {
         int first = bytes[at++] & 0x1F;
         if (first < FOLLOWS) {

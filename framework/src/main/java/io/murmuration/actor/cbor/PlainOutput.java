@@ -12,11 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The parts of CBOR (RFC 8949) of which a plain record is made, each number as short as it can be, as Jackson writes
- * them; mutable, on the hot path.
+ * Writes the subset of CBOR (RFC 8949) that {@link PlainRecordWriter} needs, on the hot path. Like Jackson, it uses the
+ * shortest form of each integer. Not thread-safe.
  */
 final class PlainOutput {
-    /** Of longer texts Jackson makes several pieces. */
+    /** Jackson splits longer strings into chunks. */
     static final int TEXT_MAX = 3_900;
 
     private byte[] bytes;
@@ -41,7 +41,7 @@ final class PlainOutput {
         head(value < 0 ? NEGATIVE : 0, value < 0 ? ~value : value);
     }
 
-    void truth(boolean value) {
+    void bool(boolean value) {
         put(value ? TRUE : FALSE);
     }
 
@@ -55,7 +55,7 @@ final class PlainOutput {
         put(value);
     }
 
-    /** Whatever is not ASCII is for Jackson, as it is when it is read; false then, and nothing more must be written. */
+    /** Writes an ASCII string. Returns false if Jackson must write it, after which the caller must stop writing. */
     boolean ascii(String value) {
         if (value.length() > TEXT_MAX) {
             return false;

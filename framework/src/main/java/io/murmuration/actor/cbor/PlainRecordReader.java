@@ -19,15 +19,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads records of numbers, truth values, texts and bytes, as most commands are, in a quarter of the time that Jackson
- * takes: each node decodes each command. It knows only what Jackson writes for such a record, all components in their
- * order, and leaves all else to Jackson, errors above all; so what is read never depends on who reads it. Thread-safe.
+ * Decodes records of numbers, booleans, strings and bytes in a quarter of Jackson's time. Most commands are such
+ * records, and every node decodes every command. It accepts only the exact layout that Jackson writes, with all
+ * components in order, and leaves everything else, including errors, to Jackson. Both therefore always yield the same
+ * result. Thread-safe.
  */
 final class PlainRecordReader {
     private static final byte OBJECT = (byte) 0xBF;
     private static final byte END = (byte) 0xFF;
 
-    /** The longest name whose length is in its first byte; no component of a longer one is read here. */
+    /** The longest name whose length fits into its first byte. A record with a longer one is left to Jackson. */
     private static final int NAME_MAX = 23;
 
     private static final Map<Class<?>, Kind> KINDS = Map.of(
@@ -35,14 +36,14 @@ final class PlainRecordReader {
             Long.class, PlainInput::int64,
             int.class, PlainInput::int32,
             Integer.class, PlainInput::int32,
-            boolean.class, PlainInput::truth,
-            Boolean.class, PlainInput::truth,
+            boolean.class, PlainInput::bool,
+            Boolean.class, PlainInput::bool,
             double.class, PlainInput::float64,
             Double.class, PlainInput::float64,
             String.class, PlainInput::ascii,
             byte[].class, PlainInput::bytes);
 
-    /** How a component is read; null if Jackson must do it. */
+    /** Reads a component, or returns null if Jackson must read the record. */
     @FunctionalInterface
     private interface Kind {
         @Nullable
@@ -60,11 +61,11 @@ final class PlainRecordReader {
     }
 
     /**
-     * How a type is read.
+     * Creates the reader of a type.
      *
-     * @param mapper which would read it otherwise
+     * @param mapper the mapper whose behavior it must match
      * @param type any type
-     * @return null unless Jackson would do nothing but read the components and call the constructor
+     * @return the reader, or null if Jackson would do more than read the components and call the constructor
      */
     static @Nullable PlainRecordReader of(ObjectMapper mapper, JavaType type) {
         if (!type.getRawClass().isRecord()
@@ -108,7 +109,7 @@ final class PlainRecordReader {
         return known == count ? new PlainRecordReader(constructor, names, kinds) : null;
     }
 
-    /** No annotation and no module of the user has a say. */
+    /** Whether no annotation or application module affects how the property is read. */
     private static boolean isReadAsItIs(SettableBeanProperty property) {
         return property.getClass() == CreatorProperty.class
                 && property.getValueDeserializer() instanceof ScalarReader scalar
@@ -122,8 +123,8 @@ final class PlainRecordReader {
     /**
      * Reads a value.
      *
-     * @param bytes all of its bytes
-     * @return null if Jackson must read it, or say what is wrong
+     * @param bytes the complete encoding
+     * @return the value, or null if Jackson must read it or report an error
      */
     @Nullable
     Object read(byte[] bytes) {
@@ -146,7 +147,7 @@ final class PlainRecordReader {
         try {
             return constructor.call(values);
         } catch (Exception e) {
-            // Jackson calls it again, and wraps what it throws as ever.
+            // Jackson calls the constructor again and wraps the exception as usual.
             return null;
         }
     }

@@ -17,21 +17,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes what {@link PlainRecordReader} reads, byte for byte as Jackson does, since nodes compare replies by their
- * bytes, and in a fraction of its time. It looks at what Jackson has resolved for a type, so that no annotation, module
- * or setting of the user is passed over; such types, and values that are not plain, are Jackson's. Thread-safe.
+ * Encodes the records that {@link PlainRecordReader} reads, in a fraction of Jackson's time. The output is byte for
+ * byte the same as Jackson's, because nodes compare replies by their bytes. It inspects the serializers that Jackson
+ * has resolved, and leaves to Jackson any value that is not plain and any type that an annotation, module or setting
+ * affects. Thread-safe.
  */
 final class PlainRecordWriter {
     private static final byte OBJECT = (byte) 0xBF;
     private static final byte END = (byte) 0xFF;
 
-    /** The longest name whose length is in its first byte. */
+    /** The longest name whose length fits into its first byte. */
     private static final int NAME_MAX = 23;
 
-    /** What a component needs besides its name, unless it is a text or bytes. */
+    /** The largest encoding of a number or boolean. */
     private static final int VALUE_BYTES = 9;
 
-    /** By what Jackson would write a component with. */
+    /** Keyed by the class of the serializer that Jackson would use for the component. */
     private static final Map<Class<?>, Kind> KINDS = Map.of(
             NumberSerializers.LongSerializer.class,
                     (out, value) -> {
@@ -50,7 +51,7 @@ final class PlainRecordWriter {
                     },
             BooleanSerializer.class,
                     (out, value) -> {
-                        out.truth((Boolean) value);
+                        out.bool((Boolean) value);
                         return true;
                     },
             ByteArraySerializer.class,
@@ -60,7 +61,7 @@ final class PlainRecordWriter {
                     },
             StringSerializer.class, (out, value) -> out.ascii((String) value));
 
-    /** How a component is written; false if Jackson must write the record. */
+    /** Writes a component, or returns false if Jackson must write the record. */
     @FunctionalInterface
     private interface Kind {
         boolean write(PlainOutput out, Object value);
@@ -70,7 +71,7 @@ final class PlainRecordWriter {
     private record Component(byte[] name, BeanPropertyWriter property, Kind kind) {}
 
     private final Component[] components;
-    /** What the last record took: most of a type are about as large. */
+    /** The size of the last record written, as an estimate for the next. */
     private int capacity;
 
     private PlainRecordWriter(Component[] components) {
@@ -82,11 +83,11 @@ final class PlainRecordWriter {
     }
 
     /**
-     * How a type is written.
+     * Creates the writer of a type.
      *
-     * @param mapper which would write it otherwise
+     * @param mapper the mapper whose output it must match
      * @param type any type
-     * @return null unless Jackson would do nothing but write the components
+     * @return the writer, or null if Jackson would do more than write the components
      */
     static @Nullable PlainRecordWriter of(ObjectMapper mapper, JavaType type) {
         if (!type.getRawClass().isRecord()
@@ -103,7 +104,7 @@ final class PlainRecordWriter {
         }
     }
 
-    /** What Jackson has resolved for a record, of which it shows all to subclasses only. */
+    /** Exposes the protected fields of Jackson's serializer for a record. */
     private static final class Bean extends BeanSerializer {
         private static final long serialVersionUID = 1;
 
@@ -132,7 +133,7 @@ final class PlainRecordWriter {
         }
     }
 
-    /** The same for a component. */
+    /** Exposes the protected fields of Jackson's writer for a component. */
     private static final class Property extends BeanPropertyWriter {
         private static final long serialVersionUID = 1;
 
@@ -156,8 +157,8 @@ final class PlainRecordWriter {
     /**
      * Writes a value.
      *
-     * @param value a record of the type
-     * @return null if Jackson must write it, or say what is wrong
+     * @param value a record of this writer's type
+     * @return its bytes, or null if Jackson must write it or report an error
      */
     byte @Nullable [] write(Object value) {
         PlainOutput out = new PlainOutput(capacity);
@@ -179,7 +180,7 @@ final class PlainRecordWriter {
         try {
             return component.property().get(value);
         } catch (Exception e) {
-            // Jackson asks again, and wraps what the accessor throws as ever.
+            // Jackson calls the accessor again and wraps the exception as usual.
             return null;
         }
     }

@@ -98,12 +98,12 @@ public final class RoundTrip {
         return new Comparison().compare(before, after);
     }
 
-    /** For a value that a Pekko serializer has written, given whether its copy is written to the same bytes. */
+    /** Compares a value that a Pekko serializer wrote, given whether its copy serializes to the same bytes. */
     public @Nullable Difference compareSerialized(Object before, Object after, boolean sameBytes) {
         return new Comparison().ofCustom(before, after, sameBytes);
     }
 
-    /** Mutable; for one comparison. */
+    /** The state of one comparison. Not thread-safe. */
     public final class Comparison {
         /** The objects that are being compared further up. Only classes other than records can form a cycle. */
         private @Nullable IdentityHashMap<Object, Object> open;
@@ -207,8 +207,8 @@ public final class RoundTrip {
         }
 
         /**
-         * A custom serializer defines what belongs to the value, so its output is compared. If that differs, for
-         * example in the order of a hash map, or {@code equals} objects, the fields decide.
+         * A custom serializer defines what belongs to the value, so its output is compared. If the output differs, for
+         * example in the order of a hash map, or {@code equals} returns false, the fields decide.
          */
         private @Nullable Difference ofCustom(Object before, Object after, boolean sameBytes) {
             boolean hasEquals = declares(before.getClass(), "equals");
@@ -244,7 +244,7 @@ public final class RoundTrip {
                 Difference found = compare(read(part, before), read(part, after));
                 worst = found == null ? worst : Difference.worse(worst, found.under(part.name()));
             }
-            // An object with an id may be reached on many ways, and is compared once.
+            // An object with an id may be reachable by many paths, and is compared only once.
             if (path != null && (worst != null || !before.getClass().isAnnotationPresent(JsonIdentityInfo.class))) {
                 path.remove(before);
             }
@@ -258,7 +258,9 @@ public final class RoundTrip {
             return open;
         }
 
-        /** Equal for values without a difference, also if their own {@code hashCode} is that of their identity. */
+        /**
+         * A hash that is equal for values without a difference, even if their own {@code hashCode} is identity-based.
+         */
         public int hash(@Nullable Object value, int depth) {
             if (value == null || depth == 0 || isEmptyOptional(value) || value instanceof URL) {
                 return 0;

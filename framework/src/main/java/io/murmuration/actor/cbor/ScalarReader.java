@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps Jackson's deserializer of a number, text, enum or time. It reports to {@link ConversionTracker} each token that
- * Jackson would convert to the declared type with a loss or a guess, and decodes escaped texts.
+ * Wraps Jackson's deserializer of a number, string, enum or time. It reports to {@link ConversionTracker} each token
+ * that Jackson would convert to the declared type with a loss or a guess, and decodes escaped strings.
  */
 final class ScalarReader extends DelegatingDeserializer {
 
@@ -80,7 +80,7 @@ final class ScalarReader extends DelegatingDeserializer {
     private final Class<?> type;
     private final transient Expectation expectation;
 
-    /** Whether the current token is what a value of a type is written as. */
+    /** Tests whether the current token is the normal encoding of a type. */
     @FunctionalInterface
     private interface Expectation {
         boolean isMet(JsonParser in) throws IOException;
@@ -102,7 +102,7 @@ final class ScalarReader extends DelegatingDeserializer {
                 && standard.getClass().getName().startsWith("com.fasterxml.jackson.");
     }
 
-    /** For a type that it {@link #covers}, an enum, or an array of primitives. */
+    /** Wraps the deserializer of a type that it {@link #covers}, an enum, or an array of primitives. */
     static ScalarReader of(Class<?> type, JsonDeserializer<?> standard) {
         Class<?> scalar = isArrayOfNumbers(type) ? type.getComponentType() : type;
         return new ScalarReader(

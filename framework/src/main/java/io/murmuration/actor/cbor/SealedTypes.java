@@ -9,28 +9,29 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Families of types that are closed by {@code permits}. A member of a family is called by its simple name in encoded
- * bytes, so that a move to another package keeps them readable; a family with one name twice is refused.
+ * Inspects families of types: a sealed type and the classes that it permits. Encoded bytes identify a member by its
+ * simple name, so they stay readable when it moves to another package. A family with duplicate simple names is
+ * rejected.
  */
 public final class SealedTypes {
     private SealedTypes() {}
 
     /**
-     * Whether values of this type need their class told. An enum whose constants have bodies is sealed too, but is one
-     * type.
+     * Whether the encoding of this type must name each value's class. An enum whose constants have bodies is also
+     * sealed, but counts as one type.
      *
      * @param type any class
-     * @return true for a sealed interface or class
+     * @return true for a sealed interface or class outside the JDK
      */
     public static boolean isFamily(Class<?> type) {
         return type.isSealed() && !type.isEnum() && !type.getName().startsWith("java.");
     }
 
     /**
-     * All classes that a value of a family can have.
+     * Lists all classes that a value of a family can have.
      *
      * @param family a sealed type
-     * @return the permitted classes, those of permitted families in their place, in the order of declaration
+     * @return the permitted classes in declaration order, with nested families expanded in place
      * @throws IllegalArgumentException if two have the same simple name
      */
     public static List<Class<?>> members(Class<?> family) {
@@ -49,10 +50,10 @@ public final class SealedTypes {
     }
 
     /**
-     * The families that a class belongs to, however far up.
+     * Lists the families that a class belongs to, directly or indirectly.
      *
      * @param type any class
-     * @return the sealed interfaces and classes above it
+     * @return its sealed supertypes
      */
     public static List<Class<?>> familiesOf(Class<?> type) {
         List<Class<?>> families = new ArrayList<>();
@@ -61,7 +62,7 @@ public final class SealedTypes {
     }
 
     /**
-     * The class as which a value is encoded: an enum's constant with a body is of an anonymous class.
+     * The class that a value is encoded as. An enum constant with a body has an anonymous class, which is not used.
      *
      * @param value any value
      * @return its class, or its enum
@@ -71,10 +72,10 @@ public final class SealedTypes {
     }
 
     /**
-     * How a member is called in encoded bytes.
+     * The name of a member in encoded bytes.
      *
      * @param member a class of a family
-     * @return the simple name; for the anonymous class of an enum's constant that of the enum
+     * @return its simple name, or that of the enum for the anonymous class of an enum constant
      */
     public static String name(Class<?> member) {
         Class<?> above = member.getSuperclass();

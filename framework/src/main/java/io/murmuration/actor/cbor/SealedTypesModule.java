@@ -23,9 +23,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets Jackson encode sealed types without annotations: a value of a declared sealed type is a pair of the simple name
- * of its class and its fields. Only permitted classes can be named, so no bytes make it load another class. A user's
- * own {@code @JsonTypeInfo} and {@code @JsonSubTypes} win.
+ * Lets Jackson encode sealed types without annotations. A value of a declared sealed type is written as a pair of its
+ * simple class name and its fields. Only permitted classes can be named, so bytes cannot cause another class to be
+ * loaded. The application's {@code @JsonTypeInfo} and {@code @JsonSubTypes} take precedence.
  */
 final class SealedTypesModule extends Module {
     @Override
@@ -46,9 +46,9 @@ final class SealedTypesModule extends Module {
     }
 
     /**
-     * Only an Optional may be absent from the bytes: it is left out where it is empty, and empty where it is left out.
-     * So a type can get another component, and as long as that is not used old and new versions read each other. Any
-     * other component would be guessed, and replicas that guess may differ.
+     * Allows only Optional components to be missing: an empty one is omitted, and a missing one is read as empty. A
+     * type can therefore gain an Optional component, and old and new versions stay compatible while it is empty. Any
+     * other missing component would need a guessed value, and replicas that guess may diverge.
      */
     private static final class Absent extends NopAnnotationIntrospector {
         private static final long serialVersionUID = 1L;
@@ -61,7 +61,7 @@ final class SealedTypesModule extends Module {
             return !MAY_BE_ABSENT.contains(member.getRawType());
         }
 
-        /** Said of the component and not of the type: a map keeps the keys of its empty values. */
+        /** Applies to the component and not to the type, so a map keeps the keys of its empty values. */
         @Override
         public JsonInclude.Value findPropertyInclusion(Annotated annotated) {
             return annotated instanceof AnnotatedMember && MAY_BE_ABSENT.contains(annotated.getRawType())
@@ -70,7 +70,7 @@ final class SealedTypesModule extends Module {
         }
     }
 
-    /** Answers in place of annotations that are not there. */
+    /** Supplies the type information that annotations would otherwise provide. */
     private static final class Permits extends NopAnnotationIntrospector {
         private static final long serialVersionUID = 1L;
 

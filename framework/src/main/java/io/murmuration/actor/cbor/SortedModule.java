@@ -28,8 +28,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes maps and sets so that equal ones give equal bytes: each element alone, then all of them in the order of their
- * bytes. What comes out is compared and never decoded. Elements need not be comparable.
+ * Encodes equal maps and sets to equal bytes: it encodes each element separately and sorts the results. The output is
+ * only compared, never decoded. Elements need not be comparable.
  */
 final class SortedModule extends Module {
     @Override
@@ -110,14 +110,17 @@ final class SortedModule extends Module {
             out.writeEndArray();
         }
 
-        /** The type of the collection itself is the declared one on all nodes. */
+        /** Omits the type id, because the collection's declared type is the same on all nodes. */
         @Override
         public void serializeWithType(Object value, JsonGenerator out, SerializerProvider provider, TypeSerializer type)
                 throws IOException {
             serialize(value, out, provider);
         }
 
-        /** The serializer of an EnumSet takes no other set, and what it writes must equal what others write. */
+        /**
+         * A collection of one element. An EnumSet stays an EnumSet, because its serializer accepts no other set and
+         * must produce the same output as for other sets.
+         */
         private static Collection<?> only(Object element, Collection<?> all) {
             Collection<?> one = Collections.singleton(element);
             if (all instanceof EnumSet<?> set) {

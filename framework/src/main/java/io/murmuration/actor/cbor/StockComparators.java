@@ -42,7 +42,7 @@ final class StockComparators {
     }
 
     /** The comparator of a code. {@link #NONE} gives null. */
-    @SuppressWarnings("unchecked") // the container was written with this comparator, so it takes its elements
+    @SuppressWarnings("unchecked") // the container was written with this comparator, which thus accepts its elements
     static @Nullable Comparator<Object> of(int code) {
         if (code > ALL.size()) {
             throw new IllegalArgumentException("The comparator code " + code + " is unknown. Upgrade this node.");

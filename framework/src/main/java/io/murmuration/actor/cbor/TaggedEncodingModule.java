@@ -39,7 +39,11 @@ public final class TaggedEncodingModule extends Module {
 
     private final ObjectMapper plain;
 
-    /** @param plain the same mapper without this module */
+    /**
+     * Creates the module.
+     *
+     * @param plain the same mapper without this module
+     */
     TaggedEncodingModule(ObjectMapper plain) {
         this.plain = plain;
     }
@@ -73,8 +77,7 @@ public final class TaggedEncodingModule extends Module {
             if (context.getFactory().createKeyDeserializer(context, key) == null) {
                 return false;
             }
-            // A record with a constructor from one text cannot parse what the generated toString, which is final,
-            // returns.
+            // A record's single-string constructor cannot parse the output of its generated toString, which is final.
             return !(key.isRecordType()
                     && Modifier.isFinal(key.getRawClass().getMethod("toString").getModifiers())
                     && mapper.getSerializerProviderInstance().findKeySerializer(key, null)

@@ -2,7 +2,7 @@ package io.murmuration.actor.cbor;
 
 import com.fasterxml.jackson.databind.SerializerProvider;
 
-/** How values are written. Serializers find it among the attributes of their provider. */
+/** Selects how values are written. Serializers read it from their provider's attributes. */
 public enum WriteMode {
     /** Jackson's defaults, without tags. Needs no feature level. */
     BASE,

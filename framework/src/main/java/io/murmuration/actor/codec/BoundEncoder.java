@@ -13,8 +13,8 @@ import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.serialization.jackson.JacksonSerializer;
 
 /**
- * Encodes and verifies values with the Pekko serializer that the configuration binds them to. A serializer may hand out
- * or keep the very array that it is given, as Pekko's does for {@code byte[]}, so arrays are copied in both directions.
+ * Encodes and verifies values with the Pekko serializer that the configuration binds them to. A serializer may return
+ * or retain the array that it is given, as Pekko's does for {@code byte[]}, so arrays are copied in both directions.
  */
 record BoundEncoder(Serialization serialization, Serializer serializer, RoundTrip roundTrip) implements ValueEncoder {
 

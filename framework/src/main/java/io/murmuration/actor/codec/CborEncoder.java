@@ -25,7 +25,7 @@ record CborEncoder(CborMapping form, RoundTrip roundTrip) implements ValueEncode
     private static final String UNENCODABLE = "cannot be encoded";
     private static final String UNDECODABLE = "can be encoded, but not decoded";
 
-    /** A user's own deserializer may understand the base encoding only. */
+    /** Falls back to the base encoding, since a custom deserializer may understand only that. */
     @Override
     public Checked encode(Object value, boolean tagged) {
         return orBase(tagged, mode -> encodeOnce(value, mode), result -> !Difference.isFinal(result.difference()));
@@ -40,7 +40,7 @@ record CborEncoder(CborMapping form, RoundTrip roundTrip) implements ValueEncode
                         || result.difference().severity() == Difference.Severity.CLASS_ONLY);
     }
 
-    /** The first good result, or else what the first attempt came to. */
+    /** Tries the requested encoding, then the base one. If neither is good, returns or throws the first outcome. */
     private static <T> T orBase(boolean tagged, Function<Boolean, T> attempt, Predicate<T> good) {
         T first;
         try {

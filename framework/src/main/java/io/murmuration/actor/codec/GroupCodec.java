@@ -38,15 +38,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Encodes the commands, queries, replies and states of one group. A class that Pekko's configuration binds to a
- * serializer is encoded by that one, all others by {@code murmuration-cbor}; Java serialization is never used. It takes
- * the types of its group only, in both directions: bytes cannot name a class to be loaded. Each value that it encodes
- * is decoded and compared, and refused if it would change. Thread-safe.
+ * serializer uses that serializer, and all others use {@code murmuration-cbor}. Java serialization is never used. Only
+ * the group's own types are encoded or decoded, so bytes cannot cause a class to be loaded. Each encoded value is
+ * decoded and compared, and rejected if it would change. Thread-safe.
  *
  * @since 0.1.0
  */
 public class GroupCodec implements Codec {
     /**
-     * Ends the manifest of a command in the tagged encoding. A leader of an older build refuses it as an unknown type.
+     * The manifest suffix of a command in the tagged encoding. A leader on an older build rejects it as an unknown
+     * type.
      */
     private static final String TAGGED = ";tagged";
 
@@ -67,7 +68,7 @@ public class GroupCodec implements Codec {
     private final long replyShape;
     private final Set<String> typeParts;
     private final StateTypes stateTypes;
-    /** For texts that Pekko's serializer of strings would alter; null if the group has no such reply or state. */
+    /** Encodes strings that Pekko's string serializer would alter. Null if no reply or state is a bare string. */
     private final @Nullable CborMapping escapedText;
 
     private GroupCodec(SerializerBindings bindings, CborSerializer cbor, GroupTypes types, TypeWalk walked) {
@@ -108,14 +109,14 @@ public class GroupCodec implements Codec {
     }
 
     /**
-     * The codec of a group that is being started. Checks that all its types can be encoded and decoded, so that this is
-     * known now and not when the first message fails.
+     * Creates the codec of a group. It checks that all the group's types can be encoded and decoded, so that a problem
+     * shows at startup and not with the first message.
      *
-     * @param system the ActorSystem, whose serialization is used
+     * @param system the ActorSystem whose serialization is used
      * @param group the group
      * @return a codec for the group's commands, queries, replies and states
-     * @throws IllegalArgumentException if a type cannot be encoded, with the group, the type, its component and what to
-     *     do
+     * @throws IllegalArgumentException if a type cannot be encoded; the message names the group, the type, its
+     *     component and the remedy
      */
     public static Codec forGroup(ActorSystem<?> system, Group<?> group) {
         return checked(system, "The group \"" + group.name() + "\" cannot be started: ", (factory, bindings, cbor) -> {
@@ -133,54 +134,61 @@ public class GroupCodec implements Codec {
     }
 
     /**
-     * The codec of a client on a node without a replica.
+     * Creates the codec of a client on a node without a replica.
      *
-     * @param system the ActorSystem, whose serialization is used
+     * @param system the ActorSystem whose serialization is used
      * @param group the group's name
      * @param commands the classes of its commands
      * @param queries the classes of its queries
      * @return a codec for the group's commands and queries and their replies
-     * @throws IllegalArgumentException as {@link #forGroup} throws it
+     * @throws IllegalArgumentException if a type cannot be encoded, as for {@link #forGroup}
      */
     public static Codec forClient(
             ActorSystem<?> system, String group, Collection<Class<?>> commands, Collection<Class<?>> queries) {
-        return checked(system, "No client of the group \"" + group + "\" can be made: ", (factory, bindings, cbor) -> {
-            GroupTypes types = GroupTypes.ofClient(commands, queries, factory, bindings);
-            TypeWalk walked = TypeWalk.over(types, cbor);
-            GroupCodec codec = new GroupCodec(bindings, cbor, types, walked);
-            new TypeCheck(group, types, codec::copyUnchecked, cbor).run(walked);
-            return codec;
-        });
+        return checked(
+                system, "A client of the group \"" + group + "\" cannot be created: ", (factory, bindings, cbor) -> {
+                    GroupTypes types = GroupTypes.ofClient(commands, queries, factory, bindings);
+                    TypeWalk walked = TypeWalk.over(types, cbor);
+                    GroupCodec codec = new GroupCodec(bindings, cbor, types, walked);
+                    new TypeCheck(group, types, codec::copyUnchecked, cbor).run(walked);
+                    return codec;
+                });
     }
 
-    /** Makes a codec and checks its types. */
+    /** Creates a codec and checks its types. */
     @FunctionalInterface
-    private interface Making {
+    private interface CodecFactory {
         GroupCodec make(TypeFactory factory, SerializerBindings bindings, CborSerializer cbor);
     }
 
-    private static Codec checked(ActorSystem<?> system, String otherwise, Making making) {
+    private static Codec checked(ActorSystem<?> system, String errorPrefix, CodecFactory codecFactory) {
         SerializerBindings bindings = SerializerBindings.of(system);
         CborSerializer cbor = CborSerializer.of(bindings.serialization());
         try {
-            GroupCodec codec = making.make(cbor.mapper().getTypeFactory(), bindings, cbor);
+            GroupCodec codec = codecFactory.make(cbor.mapper().getTypeFactory(), bindings, cbor);
             cbor.allow(codec.byManifest.values());
             return codec;
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(otherwise + e.getMessage(), e);
+            throw new IllegalArgumentException(errorPrefix + e.getMessage(), e);
         }
     }
 
-    /** A program whose initial state differs only in what {@code equals} ignores still starts. */
+    /**
+     * Only warns, so that a group still starts if encoding changes only what its initial state's {@code equals}
+     * ignores.
+     */
     private void warnOfFailingSnapshots(Group<?> group) {
         try {
             encodeState(group.machine().initial(), Long.MAX_VALUE);
         } catch (CodecException e) {
-            LOG.warn("[{}] snapshots will fail, as one of the initial state does ({})", group.name(), e.getMessage());
+            LOG.warn(
+                    "[{}] snapshots will fail, because the initial state cannot be stored ({})",
+                    group.name(),
+                    e.getMessage());
         }
     }
 
-    /** The type's name in a manifest of {@code murmuration-cbor}. */
+    /** Extracts the type name from a {@code murmuration-cbor} manifest. */
     public static String typeOf(String manifest) {
         return manifest.endsWith(TAGGED) ? manifest.substring(0, manifest.length() - TAGGED.length()) : manifest;
     }
@@ -315,7 +323,10 @@ public class GroupCodec implements Codec {
                 : inferred(declared, state, bytesMax).orElse(result);
     }
 
-    /** A generic state is first tried as the reply type of the same class, whose type arguments may be others. */
+    /**
+     * Retries with inferred type arguments. A generic state is first tried as the reply type of the same class, whose
+     * type arguments may differ.
+     */
     private Optional<Verification<EncodedState>> inferred(ValueEncoder declared, Object state, long bytesMax) {
         if (!(declared instanceof CborEncoder tried) || !byDeclaration.containsValue(tried.form())) {
             return Optional.empty();
@@ -366,7 +377,7 @@ public class GroupCodec implements Codec {
         }
     }
 
-    /** Only murmuration-cbor is asked: what a serializer of the user's own writes is taken as it is. */
+    /** Canonicalizes only {@code murmuration-cbor} output. The bytes of a custom serializer are returned unchanged. */
     @Override
     public byte[] canonical(Object value, Encoded encoded) {
         CborMapping form =
@@ -378,8 +389,7 @@ public class GroupCodec implements Codec {
             return form.canonical(value, encoded.bytes());
         } catch (IOException e) {
             throw new CodecException(
-                    "A " + value.getClass().getName() + " cannot be brought into its canonical form: " + e.getMessage(),
-                    e);
+                    "A " + value.getClass().getName() + " cannot be encoded in canonical form: " + e.getMessage(), e);
         }
     }
 
@@ -409,9 +419,9 @@ public class GroupCodec implements Codec {
         if (form == null) {
             throw new CodecException(
                     "The type " + manifest
-                            + " is none of the commands, replies and states of this group, so it is not decoded. If an"
-                            + " earlier version of the application had it, keep its record and its fold; if a later"
-                            + " one has it, deploy that on this node too.",
+                            + " is not a command, reply or state type of this group, so it cannot be decoded. If an"
+                            + " earlier version of the application used it, keep its record and its fold. If a later"
+                            + " version uses it, deploy that version on this node too.",
                     null);
         }
         return form;
@@ -421,12 +431,12 @@ public class GroupCodec implements Codec {
         if (!serializers.contains(encoded.serializer())) {
             throw new CodecException(
                     "No command, reply or state of this group is bound to the serializer " + encoded.serializer()
-                            + " (manifest \"" + encoded.manifest() + "\"), so it is not asked. All nodes need the same"
-                            + " pekko.actor.serialization-bindings.",
+                            + " (manifest \"" + encoded.manifest() + "\"), so its bytes are not decoded. All nodes"
+                            + " need the same pekko.actor.serialization-bindings.",
                     null);
         }
         Object value = BoundEncoder.decode(serialization, encoded);
-        // No stream: each reply comes by here.
+        // A plain loop, because this runs for every reply.
         for (Class<?> type : bound) {
             if (type.isInstance(value)) {
                 return value;
@@ -454,7 +464,7 @@ public class GroupCodec implements Codec {
             throw new CodecException(
                     type.getName() + " is both a " + declared.get(0).manifest() + " and a "
                             + declared.get(1).manifest()
-                            + ", so it is not known as which to encode it. Wrap it in a record.",
+                            + ", so the type to encode it as is ambiguous. Wrap it in a record.",
                     null);
         }
         if (declared.isEmpty()) {
@@ -473,8 +483,8 @@ public class GroupCodec implements Codec {
     private static CodecException unknown(Class<?> type) {
         return new CodecException(
                 type.getName()
-                        + " is none of the commands, replies and states of this group. Give it a fold, or declare"
-                        + " it as the R of a Command<R>.",
+                        + " is not a command, reply or state type of this group. Give it a fold, or declare it as the"
+                        + " R of a Command<R>.",
                 null);
     }
 }

@@ -21,8 +21,9 @@ import java.util.TimeZone;
 import org.apache.pekko.serialization.Serializer;
 
 /**
- * Mutable while a group is being started: the types that it may encode and decode, each with the words for where it was
- * found. They are the commands and queries of its machine, the replies that these declare, and the state.
+ * Collects the types that a group may encode and decode: its commands and queries, their declared replies, and its
+ * state. Each type is stored with a description of where it was found, for error messages. Mutable while the group
+ * starts.
  */
 final class GroupTypes {
     /** Abstract types of the JDK whose encoded form determines their class. */
@@ -36,14 +37,14 @@ final class GroupTypes {
     private final Map<JavaType, String> exact = new LinkedHashMap<>();
 
     /**
-     * Generic and abstract types, encoded by murmuration-cbor as they are declared, which a value alone does not tell.
+     * Generic and abstract types. murmuration-cbor encodes them by their declared type, which a value does not reveal.
      */
     private final Map<JavaType, String> declared = new LinkedHashMap<>();
 
     /** Encoded by the serializer to which the configuration binds them. */
     private final Map<JavaType, String> bound = new LinkedHashMap<>();
 
-    /** What commands declare as their replies. */
+    /** The declared reply types of the commands. */
     private final Set<JavaType> replies = new LinkedHashSet<>();
 
     private GroupTypes(TypeFactory factory, SerializerBindings bindings) {
@@ -52,13 +53,13 @@ final class GroupTypes {
     }
 
     /**
-     * Finds the types of a group.
+     * Collects the types of a group.
      *
-     * @param machine the group's machine
-     * @param factory the mapper's types
-     * @param bindings the system's bindings
+     * @param machine the group's state machine
+     * @param factory the mapper's type factory
+     * @param bindings the system's serializer bindings
      * @return the types
-     * @throws IllegalArgumentException if a type is not definite, or could be taken for another one
+     * @throws IllegalArgumentException if a type is unspecific or ambiguous
      */
     static GroupTypes of(StateMachine<?> machine, TypeFactory factory, SerializerBindings bindings) {
         GroupTypes types = asked(machine.commands(), machine.queries(), factory, bindings);
@@ -68,14 +69,14 @@ final class GroupTypes {
     }
 
     /**
-     * Finds the types that a client of a group needs: it never sees the state.
+     * Collects the types that a client needs, which exclude the state.
      *
      * @param commands the classes of the commands
      * @param queries the classes of the queries
-     * @param factory the mapper's types
-     * @param bindings the system's bindings
+     * @param factory the mapper's type factory
+     * @param bindings the system's serializer bindings
      * @return the types
-     * @throws IllegalArgumentException if a type is not definite, or could be taken for another one
+     * @throws IllegalArgumentException if a type is unspecific or ambiguous
      */
     static GroupTypes ofClient(
             Collection<Class<?>> commands,
@@ -93,9 +94,9 @@ final class GroupTypes {
             TypeFactory factory,
             SerializerBindings bindings) {
         GroupTypes types = new GroupTypes(factory, bindings);
-        // What queries reply is not compared between members, and so is no part of what replies look like.
-        commands.forEach(command -> types.replies.add(types.addAsked(command, Command.class, "command")));
-        queries.forEach(query -> types.addAsked(query, Query.class, "query"));
+        // Replies to queries are not compared between members, so they are not part of the reply shape.
+        commands.forEach(command -> types.replies.add(types.addRequest(command, Command.class, "command")));
+        queries.forEach(query -> types.addRequest(query, Query.class, "query"));
         return types;
     }
 
@@ -115,13 +116,13 @@ final class GroupTypes {
         return replies;
     }
 
-    /** What it declares as its reply. */
-    private JavaType addAsked(Class<?> asked, Class<?> kind, String word) {
+    /** Adds a command or query and its declared reply type, and returns the latter. */
+    private JavaType addRequest(Class<?> asked, Class<?> kind, String word) {
         String name = asked.getSimpleName();
         if (asked.getTypeParameters().length > 0) {
             throw new IllegalArgumentException(
-                    "The " + word + " " + name + " is generic, so its bytes would not tell what is in"
-                            + " it. Make it a record without type parameters.");
+                    "The " + word + " " + name + " is generic, so its type arguments are unknown when it is decoded."
+                            + " Make it a record without type parameters.");
         }
         add(factory.constructType(asked), "the " + word + " " + name);
         JavaType[] arguments = factory.findTypeParameters(factory.constructType(asked), kind);
@@ -129,13 +130,13 @@ final class GroupTypes {
         String interfaceName = kind.getSimpleName();
         if (arguments == null || reply == Object.class) {
             throw new IllegalArgumentException("The " + word + " " + name
-                    + " does not say of which type its reply is. Let it implement " + interfaceName
-                    + "<R> with a definite R, for example " + interfaceName + "<Long>.");
+                    + " does not declare its reply type. Implement " + interfaceName
+                    + "<R> with a specific R, for example " + interfaceName + "<Long>.");
         }
         if (reply == Void.class) {
             throw new IllegalArgumentException("The " + word + " " + name
-                    + " declares a reply of type Void, but null is no reply. Declare a record without components, or"
-                    + " the new state.");
+                    + " declares a reply of type Void, but a reply cannot be null. Reply with an empty record or the"
+                    + " new state.");
         }
         add(arguments[0], "the reply of " + name);
         return arguments[0];
@@ -149,8 +150,8 @@ final class GroupTypes {
         }
         if (state.getTypeParameters().length > 0 && bindings.of(state) == null) {
             throw new IllegalArgumentException(
-                    "The state is a " + state.getName() + ", and a generic value does not tell what is in it."
-                            + " Wrap it in a record, for example record Ledger(Map<String, Long> balances).");
+                    "The state is a " + state.getName() + ", whose type arguments are unknown at run time. Wrap it in"
+                            + " a record, for example record Ledger(Map<String, Long> balances).");
         }
         Class<?> declaredAs = ABSTRACT_VALUES.stream()
                 .filter(type -> type.isInstance(initial))
@@ -158,8 +159,8 @@ final class GroupTypes {
                 .orElse(state);
         add(factory.constructType(declaredAs), "the state");
         for (Class<?> family : SealedTypes.familiesOf(state)) {
-            // A Long belongs to a sealed family of the JDK; a state is only ever declared by a family of the user's
-            // own.
+            // Long belongs to a sealed hierarchy of the JDK, but only the application's hierarchies can declare a
+            // state.
             if (family.getTypeParameters().length == 0 && !family.getName().startsWith("java.")) {
                 add(factory.constructType(family), "the state");
             }
@@ -183,9 +184,9 @@ final class GroupTypes {
                 }
             }
         } else if (!raw.isArray() && Modifier.isAbstract(raw.getModifiers()) && !raw.isEnum()) {
-            throw new IllegalArgumentException(where + " is of the type " + raw.getName() + ", which is "
+            throw new IllegalArgumentException(where + " has the type " + raw.getName() + ", which is "
                     + (raw.isInterface() ? "an interface" : "an abstract class")
-                    + " that is not sealed: nobody can tell what to decode. Seal it, or declare a concrete type.");
+                    + " that is not sealed, so the class to decode is unknown. Seal it, or declare a concrete type.");
         } else {
             exact.putIfAbsent(type, where);
         }
@@ -200,7 +201,7 @@ final class GroupTypes {
         }
     }
 
-    /** Values of two declared types of one shape cannot be told apart when they are encoded. */
+    /** Rejects declared types whose raw classes overlap, because erasure makes their values indistinguishable. */
     private void refuseAmbiguous() {
         List<JavaType> types = List.copyOf(declared.keySet());
         for (JavaType one : types) {
@@ -208,7 +209,7 @@ final class GroupTypes {
                 if (!one.equals(other) && one.getRawClass().isAssignableFrom(other.getRawClass())) {
                     throw new IllegalArgumentException(declared.get(one) + " is a " + one.toCanonical() + ", and "
                             + declared.get(other) + " is a " + other.toCanonical()
-                            + ": a value does not tell which of them it is. Wrap one of them in a record.");
+                            + ": their values cannot be told apart at run time. Wrap one of them in a record.");
                 }
             }
         }

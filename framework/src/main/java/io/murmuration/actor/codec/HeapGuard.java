@@ -7,9 +7,9 @@ import java.lang.ref.SoftReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops a decoding before it exhausts the heap. It holds a reserve through a soft reference, which the JVM clears
- * before any thread gets an {@link OutOfMemoryError}. The reserve then gives other threads room until the next read
- * fails and the partial copy becomes garbage. For one thread.
+ * Aborts decoding before it exhausts the heap. It holds a reserve through a soft reference, which the JVM clears before
+ * any thread gets an {@link OutOfMemoryError}. The freed reserve gives other threads room until the next read fails and
+ * the partial copy becomes garbage. Not thread-safe.
  */
 final class HeapGuard {
 
@@ -19,7 +19,7 @@ final class HeapGuard {
     /** Smaller inputs are not worth the reserve. */
     private static final long INPUT_BYTES_MIN = 1 << 20;
 
-    /** Below the size at which G1 gives an array regions of its own. */
+    /** Below the size at which G1 allocates an array as a humongous object. */
     private static final int CHUNK_BYTES = 256 << 10;
 
     private final @Nullable SoftReference<byte[][]> reserve;

@@ -22,7 +22,10 @@ public final class InitialStates {
     /** One for each mutable initial state that is in use and still reachable. Guarded by the class. */
     private static final List<Used> USED = new ArrayList<>();
 
-    /** Serializers run under its own lock, so one that blocks holds up only replicas with the same initial state. */
+    /**
+     * A mutable initial state in use. Serializers run under its lock, so one that blocks delays only replicas with the
+     * same initial state.
+     */
     private static final class Used {
         final WeakReference<Object> state;
 
@@ -35,6 +38,8 @@ public final class InitialStates {
     }
 
     /**
+     * An initial state's contents before any fold ran.
+     *
      * @param encoded null if the state cannot be encoded at all
      * @param copyable whether it decodes to the same value
      */
@@ -43,10 +48,11 @@ public final class InitialStates {
     private InitialStates() {}
 
     /**
-     * The state that a replica starts from. The first replica gets the object itself, because a copy may iterate its
-     * hash collections in another order than the log was written with. Later ones get a copy of its first contents.
+     * Returns the state that a replica starts from. The first replica gets the object itself, because a copy may
+     * iterate its hash collections in a different order than when the log was written. Later replicas get a copy of its
+     * original contents.
      *
-     * @throws IllegalStateException if a fold has modified it, and it cannot be copied
+     * @throws IllegalStateException if a fold has modified it and it cannot be copied
      */
     @SuppressWarnings("unchecked")
     public // the copy is decoded from the bytes of an S
@@ -70,7 +76,7 @@ public final class InitialStates {
             throw new IllegalStateException("A fold has modified the initial state "
                     + initial.getClass().getName()
                     + ", which does not survive encoding and so cannot be copied. The log would be applied to it"
-                    + " twice. Restart the process, and let folds return a new state.");
+                    + " twice. Restart the process, and make the folds return a new state.");
         }
         return initial;
     }

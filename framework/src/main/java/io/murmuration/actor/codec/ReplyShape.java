@@ -22,17 +22,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable: writes down how the replies of a group are encoded, and hashes that to a number. A line for each type, in
- * the order of their names: what it is, what it holds, and under which names that is written. All of it are names and
- * numbers of versions, and nothing has the order of a hash table, so that the number is the same in every process that
- * runs the same classes. Types of the JDK, and those of serializers of the user's own, are only named: what is in them
- * is not known.
+ * Describes how a group's replies are encoded, and hashes the description. Nodes compare the hash, so any change to the
+ * description's wording is a compatibility change. Not thread-safe.
+ *
+ * <p>The description has one line per type, sorted by name: its kind, its contents and the names they are written
+ * under. It consists only of names and version numbers and does not depend on hash order, so all processes that run the
+ * same classes get the same hash. JDK types and types with a custom serializer are opaque, so their contents are not
+ * described recursively.
  */
 final class ReplyShape {
-    /** What is compared, and how: raise it whenever OutcomeChain changes, or what murmuration-cbor writes. */
+    /**
+     * The version of the reply comparison. Raise it whenever OutcomeChain or the output of murmuration-cbor changes.
+     */
     private static final int CHAIN_VERSION = 3;
 
-    /** A type that holds itself with ever other arguments would have no end. */
+    /** Bounds the walk of a recursive type whose type arguments grow at each level. */
     private static final int TYPES_MAX = 10_000;
 
     private final ObjectMapper mapper;
@@ -49,7 +53,7 @@ final class ReplyShape {
                 .forEach(this::reply);
     }
 
-    /** Never 0, which stands for no shape. */
+    /** The hash of the description. Never 0, which means no shape. */
     long hash() {
         byte[] words = toString().getBytes(StandardCharsets.UTF_8);
         try {
@@ -57,7 +61,7 @@ final class ReplyShape {
                     .getLong();
             return hash == 0 ? 1 : hash;
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("This JDK has no SHA-256, which every JDK must have.", e);
+            throw new IllegalStateException("This JDK lacks SHA-256, which every JDK must provide.", e);
         }
     }
 
@@ -70,7 +74,7 @@ final class ReplyShape {
         return words.toString();
     }
 
-    /** What is encoded by itself, under a manifest: like {@link GroupTypes}, member by member if it is a family. */
+    /** Describes a top-level reply type. As in {@link GroupTypes}, a sealed type is described member by member. */
     private void reply(JavaType type) {
         if (types.bound().containsKey(type)) {
             lines.put("reply " + type.toCanonical(), "of another serializer");
@@ -131,7 +135,7 @@ final class ReplyShape {
         return names;
     }
 
-    /** Annotations can have a component written under another name, elsewhere, or not at all: so both are told. */
+    /** Lists both declared and written components, because annotations can rename, move or omit one. */
     private String contents(JavaType type, List<JavaType> held) {
         BeanSerializerBase bean = bean(type);
         if (bean == null) {
@@ -153,7 +157,7 @@ final class ReplyShape {
                 .toList();
     }
 
-    /** In the order of their names: the JDK promises no other. */
+    /** Sorted by name, because reflection guarantees no order. */
     private static List<String> fields(Class<?> raw) {
         List<String> fields = new ArrayList<>();
         try {
@@ -164,7 +168,7 @@ final class ReplyShape {
                                 each.getName() + " " + each.getGenericType().getTypeName()));
             }
         } catch (LinkageError e) {
-            return List.of(); // a library of which a part is missing; who serializes it does not need that part
+            return List.of(); // an optional dependency is missing, which the serializer does not need
         }
         fields.sort(Comparator.naturalOrder());
         return fields;
@@ -176,7 +180,7 @@ final class ReplyShape {
                     ? found
                     : null;
         } catch (JsonMappingException e) {
-            return null; // what a group encodes has been asked before; this is held where nothing is written of it
+            return null; // the group's types are already checked, so this one is never written
         }
     }
 }

@@ -10,23 +10,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a value that was encoded and decoded is the value that it was. Records and collections are compared part by
- * part, since a record that holds an array does not equal its copy.
+ * Compares a sample value with its decoded copy. Records and collections are compared part by part, since a record that
+ * holds an array does not equal its copy.
  */
 final class SampleComparison {
     private SampleComparison() {}
 
     /**
-     * The first difference.
+     * Finds the first difference.
      *
-     * @param path how the values are called
-     * @param before a value
-     * @param after what came back
-     * @return a phrase that names the part that differs, or null if nothing does
+     * @param path the name of the value in the result
+     * @param before the original
+     * @param after the decoded copy
+     * @return a phrase that names the part that differs, or null if none does
      */
     static @Nullable String difference(String path, @Nullable Object before, @Nullable Object after) {
         if (before == null || after == null) {
-            return before == after ? null : said(path, before, after);
+            return before == after ? null : describe(path, before, after);
         }
         if (before.equals(after)) {
             return null;
@@ -49,12 +49,12 @@ final class SampleComparison {
             return ofRecords(path, before, after);
         }
         boolean byIdentity = before.getClass().equals(after.getClass()) && !hasEquals(before.getClass());
-        return byIdentity ? null : said(path, before, after);
+        return byIdentity ? null : describe(path, before, after);
     }
 
     private static @Nullable String ofArrays(String path, Object before, Object after) {
         int length = Array.getLength(before);
-        String found = length == Array.getLength(after) ? null : said(path, before, after);
+        String found = length == Array.getLength(after) ? null : describe(path, before, after);
         for (int i = 0; i < length && found == null; i++) {
             found = difference(path + "[" + i + "]", Array.get(before, i), Array.get(after, i));
         }
@@ -92,7 +92,7 @@ final class SampleComparison {
                 found = path + "." + components[i].getName() + " cannot be read: " + e;
             }
         }
-        // All parts are alike, but they are not equal: the record's own equals, or an array in it, says so.
+        // If all components match, ignore equals: it may be overridden, or compare an array by identity.
         return found;
     }
 
@@ -104,7 +104,7 @@ final class SampleComparison {
         }
     }
 
-    private static String said(String path, @Nullable Object before, @Nullable Object after) {
+    private static String describe(String path, @Nullable Object before, @Nullable Object after) {
         return path + " was " + before + " and came back as " + after;
     }
 }

@@ -39,9 +39,8 @@ import java.util.UUID;
 import java.util.function.LongFunction;
 
 /**
- * Mutable: makes a value of a type, with something in every component, to see whether it survives being encoded. Each
- * plain value that it makes differs from those before, since a record may refuse, for example, to have one account as
- * both ends of a transfer.
+ * Builds a sample of a type, with every component filled, to check that the type survives encoding. Successive scalar
+ * values differ, because a record may reject equal ones, such as a transfer from an account to itself. Not thread-safe.
  */
 final class SampleValues {
     private static final Map<Class<?>, LongFunction<Object>> PLAIN = plain();
@@ -54,7 +53,7 @@ final class SampleValues {
         this.factory = factory;
     }
 
-    /** No sample can be made; the message says of what and why. */
+    /** Signals that no sample can be built. The message names the type and the reason. */
     static final class NoSample extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -68,12 +67,12 @@ final class SampleValues {
     }
 
     /**
-     * A value of a type.
+     * Builds a sample.
      *
      * @param type the type
-     * @return a value in which optional things are there and collections have one element, unless the type would hold
-     *     itself
-     * @throws NoSample if it is unknown how, or the type's own checks refuse what was tried
+     * @return a value whose optionals are present and whose collections have one element, except where the type is
+     *     recursive
+     * @throws NoSample if the type is unsupported, or its constructor rejects the sample values
      */
     Object of(JavaType type) throws NoSample {
         Class<?> raw = type.getRawClass();
@@ -104,7 +103,7 @@ final class SampleValues {
         if (raw.isRecord()) {
             return recordOf(type);
         }
-        throw new NoSample("It is unknown how to make a " + type.toCanonical() + ".");
+        throw new NoSample("Cannot build a sample of " + type.toCanonical() + ".");
     }
 
     private static Object constant(Class<?> type) throws NoSample {
@@ -125,7 +124,7 @@ final class SampleValues {
         } else if (raw.isAssignableFrom(TreeSet.class)) {
             made = new TreeSet<>();
         } else {
-            throw new NoSample("It is unknown how to make a " + type.toCanonical() + ".");
+            throw new NoSample("Cannot build a sample of " + type.toCanonical() + ".");
         }
         if (!recurs(type.getContentType())) {
             made.add(of(type.getContentType()));
@@ -141,7 +140,7 @@ final class SampleValues {
         } else if (raw.isAssignableFrom(TreeMap.class)) {
             made = new TreeMap<>();
         } else {
-            throw new NoSample("It is unknown how to make a " + type.toCanonical() + ".");
+            throw new NoSample("Cannot build a sample of " + type.toCanonical() + ".");
         }
         if (!recurs(type.getContentType())) {
             made.put(of(type.getKeyType()), of(type.getContentType()));
@@ -150,7 +149,7 @@ final class SampleValues {
     }
 
     private Object member(JavaType family) throws NoSample {
-        NoSample last = new NoSample(family.toCanonical() + " permits nothing.");
+        NoSample last = new NoSample(family.toCanonical() + " has no usable permitted subclass.");
         for (Class<?> member : SealedTypes.members(family.getRawClass())) {
             if (!under.contains(member) && !member.equals(family.getRawClass())) {
                 try {
@@ -166,7 +165,7 @@ final class SampleValues {
     private Object recordOf(JavaType type) throws NoSample {
         Class<?> raw = type.getRawClass();
         if (under.contains(raw)) {
-            throw new NoSample(raw.getName() + " holds itself.");
+            throw new NoSample(raw.getName() + " is recursive.");
         }
         under.push(raw);
         try {
@@ -180,15 +179,15 @@ final class SampleValues {
             canonical.setAccessible(true);
             return canonical.newInstance(values);
         } catch (InvocationTargetException e) {
-            throw new NoSample(raw.getName() + " refuses what was tried: " + e.getCause(), e);
+            throw new NoSample(raw.getName() + " rejected the sample values: " + e.getCause(), e);
         } catch (ReflectiveOperationException | RuntimeException e) {
-            throw new NoSample(raw.getName() + " cannot be made: " + e, e);
+            throw new NoSample(raw.getName() + " cannot be instantiated: " + e, e);
         } finally {
             under.pop();
         }
     }
 
-    /** Whether a value of this type would hold another one of a record that is being made. */
+    /** Whether a value of this type could be an instance of a record that is already being built. */
     private boolean recurs(JavaType content) {
         Class<?> raw = content.getRawClass();
         return under.contains(raw)

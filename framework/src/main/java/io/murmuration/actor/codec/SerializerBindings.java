@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Which classes somebody has bound to a Pekko serializer. Pekko's own binding of {@code java.io.Serializable} to Java
- * serialization does not count: many records, enums and collections are serializable by accident. Thread-safe.
+ * Finds the Pekko serializer that the configuration binds a class to. It ignores Pekko's binding of
+ * {@code java.io.Serializable} to Java serialization, because many records, enums and collections are serializable only
+ * incidentally. Thread-safe.
  */
 final class SerializerBindings {
     private final Serialization serialization;
@@ -29,7 +30,7 @@ final class SerializerBindings {
     }
 
     /**
-     * Those of an ActorSystem.
+     * Reads the bindings of an ActorSystem.
      *
      * @param system the system
      * @return its bindings
@@ -45,8 +46,8 @@ final class SerializerBindings {
                         try {
                             bound.add(Class.forName(name, false, loader));
                         } catch (ClassNotFoundException optional) {
-                            // Pekko, too, passes over the bindings of libraries that are not there; others have failed
-                            // by now.
+                            // Pekko also skips the bindings of absent libraries. Any other bad binding has already
+                            // failed.
                         }
                     }
                 });
@@ -58,7 +59,7 @@ final class SerializerBindings {
     }
 
     /**
-     * Who was asked to encode values of a class.
+     * Finds the serializer that a class is bound to.
      *
      * @param type the class
      * @return the serializer that the configuration names, or null if it names none or {@code murmuration-cbor}
@@ -77,8 +78,8 @@ final class SerializerBindings {
         }
         if (serializer instanceof JavaSerializer || serializer instanceof DisabledJavaSerializer) {
             throw new CodecException(
-                    type.getName() + " is bound to Java serialization, which is never used: it is slow, and unsafe to"
-                            + " read. Remove the binding, and murmuration-cbor takes the class.",
+                    type.getName() + " is bound to Java serialization, which Murmuration never uses because it is"
+                            + " slow and unsafe. Remove the binding to encode the class with murmuration-cbor.",
                     null);
         }
         return serializer instanceof CborSerializer ? null : serializer;

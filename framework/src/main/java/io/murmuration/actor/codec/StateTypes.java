@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Infers the type arguments of a generic state, such as a bare {@code Map}, from its contents. Erasure hides them, and
- * a reply of the same class may declare others. Only JDK values and the group's own types can be named, so a stored
- * manifest never loads a class. Thread-safe.
+ * a reply of the same class may declare different ones. Only JDK values and the group's own types can be named, so a
+ * stored manifest never loads a class. Thread-safe.
  */
 final class StateTypes {
 
@@ -103,7 +103,7 @@ final class StateTypes {
         return raw == null ? null : construct(raw, position -> parse(names));
     }
 
-    /** The common type of values that stand in the same place. */
+    /** The common type of all values of one type parameter. */
     private @Nullable JavaType infer(List<?> values) {
         if (values.isEmpty()) {
             // No value will be decoded as it.
@@ -135,7 +135,7 @@ final class StateTypes {
                 .orElse(null);
     }
 
-    /** The values that stand in the place of one type parameter. */
+    /** Collects the contained values that correspond to one type parameter. */
     private static List<?> arguments(Class<?> raw, int position, List<?> values) {
         return values.stream()
                 .flatMap(value -> arguments(raw, position, value))

@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells before a group starts whether its types can be encoded: after a {@link TypeWalk}, it sends a sample of every
- * type and the initial state on a round trip. A type of which no sample can be made has only been asked of the mapper.
- * This check is deliberately weaker than {@code RoundTrip}, which refuses single values and not the whole program.
+ * Checks before a group starts that its types can be encoded. After a {@link TypeWalk}, it encodes and decodes the
+ * initial state and a sample of every type. A type without a sample is checked only by the walk. This check is
+ * deliberately weaker than {@code RoundTrip}, because a failure here stops the whole group from starting, not just one
+ * value.
  */
 final class TypeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(TypeCheck.class);
@@ -33,7 +34,7 @@ final class TypeCheck {
     }
 
     /**
-     * Checks.
+     * Checks a sample of every type.
      *
      * @throws IllegalArgumentException for the first type that cannot be encoded and decoded
      */
@@ -45,9 +46,9 @@ final class TypeCheck {
     }
 
     /**
-     * Checks the initial state, too.
+     * Checks the initial state.
      *
-     * @param initial the state that a machine starts from
+     * @param initial the state machine's initial state
      * @throws IllegalArgumentException if it cannot be encoded and decoded
      */
     void initial(Object initial) {
@@ -72,7 +73,11 @@ final class TypeCheck {
         try {
             sample = new SampleValues(cbor.mapper().getTypeFactory()).of(type);
         } catch (SampleValues.NoSample e) {
-            LOG.debug("[{}] {} made no round trip, only the mapper was asked ({})", group, where, e.getMessage());
+            LOG.debug(
+                    "[{}] skipped the round trip of {} and checked only its Jackson mapping ({})",
+                    group,
+                    where,
+                    e.getMessage());
             return;
         }
         roundTrip(where, sample, trip);
@@ -90,7 +95,7 @@ final class TypeCheck {
                 SampleComparison.difference(SealedTypes.classOf(value).getSimpleName(), value, back);
         if (difference != null) {
             throw new IllegalArgumentException(where + " does not survive being encoded and decoded: " + difference
-                    + ". Let it be a record of plain values, or bind it to a Pekko serializer.");
+                    + ". Make it a record of plain values, or bind it to a Pekko serializer.");
         }
     }
 
@@ -98,7 +103,7 @@ final class TypeCheck {
         try {
             return form.read(form.write(value, WriteMode.TAGGED));
         } catch (IOException e) {
-            throw new CodecException("Jackson says: " + e.getMessage(), e);
+            throw new CodecException("Jackson failed: " + e.getMessage(), e);
         }
     }
 }

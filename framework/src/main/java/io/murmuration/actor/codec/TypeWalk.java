@@ -19,8 +19,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Mutable: goes through a type and all that it may hold, and refuses what Jackson could write but never read, with the
- * name of the component. Each type is visited once.
+ * Walks a type and all types that it may contain, each once. It rejects a type that Jackson could write but not read,
+ * and names the offending component. Not thread-safe.
  */
 final class TypeWalk {
     private final ObjectMapper mapper;
@@ -65,7 +65,7 @@ final class TypeWalk {
     /**
      * Visits a type.
      *
-     * @param where where it was found, in words
+     * @param where where it was found, for error messages
      * @param type the type
      * @throws IllegalArgumentException if it cannot be encoded and decoded
      */
@@ -75,13 +75,12 @@ final class TypeWalk {
         }
         Class<?> raw = type.getRawClass();
         if (raw == Object.class) {
-            throw unusable(
-                    where, "has no definite type (Object, or a type parameter that nothing fixes); declare one.");
+            throw unusable(where, "has no specific type (it is Object or an unbound type parameter); declare one.");
         }
         if (isActorRef(raw)) {
-            throw unusable(where, "is an ActorRef, which would be logged and replayed; answer with a reply.");
+            throw unusable(where, "is an ActorRef, which would be logged and replayed; return a reply instead.");
         }
-        if (isUsersOwn(type)) {
+        if (isCustomized(type)) {
             mustBeKnown(where, type);
         } else if (SealedTypes.isFamily(raw)) {
             visitFamily(where, type);
@@ -98,7 +97,7 @@ final class TypeWalk {
         }
     }
 
-    /** What a delegating creator takes is all that is encoded; the fields behind it are the class's own business. */
+    /** With a delegating creator only the delegate is encoded, so the class's fields are not visited. */
     private void visitBean(String where, Class<?> raw, BeanDeserializerBase bean) {
         ValueInstantiator maker = bean.getValueInstantiator();
         if (maker.canCreateUsingDelegate()) {
@@ -123,7 +122,7 @@ final class TypeWalk {
 
     private void visitContent(String where, JavaType type) {
         if (type.getKeyType() != null && type.getKeyType().isJavaLangObject()) {
-            throw unusable(where, "is a map whose keys have no definite type; declare one.");
+            throw unusable(where, "is a map whose keys have no specific type; declare one.");
         }
         if (type.getKeyType() != null && !TaggedEncodingModule.hasTextForm(mapper, type.getKeyType())) {
             visit(where + " (key)", type.getKeyType());
@@ -136,8 +135,11 @@ final class TypeWalk {
         mustBeKnown(where, type);
     }
 
-    /** The user's annotations or modules say how to decode it: then nothing below it is our business. */
-    private boolean isUsersOwn(JavaType type) {
+    /**
+     * Whether the application's annotations or modules define how the type is decoded. Its contents are then not
+     * visited.
+     */
+    private boolean isCustomized(JavaType type) {
         try {
             if (SealedTypes.isFamily(type.getRawClass())) {
                 return context.getConfig()
@@ -159,32 +161,36 @@ final class TypeWalk {
         try {
             mapper.getSerializerProviderInstance().findTypedValueSerializer(type, false, null);
             JsonDeserializer<?> found = context.findContextualValueDeserializer(type, null);
-            if (found instanceof AbstractDeserializer && !isUsersOwn(type)) {
+            if (found instanceof AbstractDeserializer && !isCustomized(type)) {
                 throw unusable(
                         where,
-                        "is of the type " + type.toCanonical() + ", which is "
+                        "has the type " + type.toCanonical() + ", which is "
                                 + (type.isInterface() ? "an interface" : "an abstract class")
-                                + " that is not sealed: nobody can tell what to decode. Seal it, declare a concrete"
-                                + " type, or add a Jackson module under pekko.serialization.jackson.murmuration-cbor.");
+                                + " that is not sealed, so the class to decode is unknown. Seal it, declare a"
+                                + " concrete type, or add a Jackson module under"
+                                + " pekko.serialization.jackson.murmuration-cbor.");
             }
             if (!canBeMade(found)) {
                 throw unusable(
                         where,
-                        "is of the type " + type.toCanonical() + ", which has no constructor that Jackson can call."
+                        "has the type " + type.toCanonical() + ", which has no constructor that Jackson can call."
                                 + " Make it a record, or add a Jackson module under"
                                 + " pekko.serialization.jackson.murmuration-cbor.");
             }
             return found;
         } catch (JsonMappingException e) {
             throw new IllegalArgumentException(
-                    where + " is of the type " + type.toCanonical() + ", which Jackson cannot encode and decode: "
+                    where + " has the type " + type.toCanonical() + ", which Jackson cannot encode and decode: "
                             + e.getOriginalMessage() + " Declare another type, or add a Jackson module under"
                             + " pekko.serialization.jackson.murmuration-cbor.",
                     e);
         }
     }
 
-    /** A map or collection of an unknown kind is found out only here: Jackson has a deserializer that can make none. */
+    /**
+     * Detects unsupported map and collection classes, for which Jackson has a deserializer that cannot instantiate
+     * them.
+     */
     private static boolean canBeMade(JsonDeserializer<?> found) {
         if (found instanceof ValueInstantiator.Gettable maker) {
             ValueInstantiator instantiator = maker.getValueInstantiator();

@@ -19,8 +19,8 @@ interface ValueEncoder {
     /**
      * A state's bytes, and the result of its verification.
      *
-     * @param difference how its copy differs from it, or null
-     * @param heapTooSmall whether the comparison was given up
+     * @param difference how the decoded copy differs from the state, or null
+     * @param heapTooSmall whether verification was abandoned for lack of heap
      */
     record CheckedState(EncodedState encoded, @Nullable Difference difference, boolean heapTooSmall) {}
 
@@ -32,7 +32,7 @@ interface ValueEncoder {
      */
     Checked encode(Object value, boolean tagged);
 
-    /** As {@link #encode}, for a value of up to so many bytes. */
+    /** Like {@link #encode}, for a state of at most {@code bytesMax} bytes. */
     CheckedState encodeState(Object state, long bytesMax, boolean tagged);
 
     /** What {@link #attempt} runs. */

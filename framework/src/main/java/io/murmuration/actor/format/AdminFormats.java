@@ -6,7 +6,7 @@ import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Ruling;
 import io.murmuration.core.model.Ticket;
 
-/** The binary forms of orders of operators and of what leaders say to them. */
+/** The binary formats of admin requests and their results. */
 final class AdminFormats {
     private static final int ADD = 1;
     private static final int REMOVE = 2;
@@ -72,7 +72,7 @@ final class AdminFormats {
         } else if (order instanceof Order.DeleteGroup) {
             out.octet(DELETE_GROUP);
         } else {
-            throw new IllegalArgumentException("There is no binary form for the order " + order + ".");
+            throw new IllegalArgumentException("There is no binary format for the admin request " + order + ".");
         }
     }
 
@@ -85,7 +85,7 @@ final class AdminFormats {
             case REPLACE -> new Order.ReplaceMember(in.text());
             case HAND_OVER -> new Order.HandOver(in.optional(BinaryInput::text));
             case DELETE_GROUP -> new Order.DeleteGroup();
-            default -> throw new MalformedException("The kind of order " + kind + " is unknown.");
+            default -> throw new MalformedException("Admin request kind " + kind + " is unknown.");
         };
     }
 
@@ -99,14 +99,14 @@ final class AdminFormats {
         } else if (ruling instanceof Ruling.Declined declined) {
             out.octet(DECLINED);
             out.text(declined.why());
-        } else if (ruling instanceof Ruling.NotLeader elsewhere) {
+        } else if (ruling instanceof Ruling.NotLeader notLeader) {
             out.octet(NOT_LEADER);
-            out.optional(elsewhere.leader(), BinaryOutput::text);
+            out.optional(notLeader.leader(), BinaryOutput::text);
         } else if (ruling instanceof Ruling.StillWanted asked) {
             out.octet(STILL_WANTED);
             write(out, asked.ticket());
         } else {
-            throw new IllegalArgumentException("There is no binary form for the ruling " + ruling + ".");
+            throw new IllegalArgumentException("There is no binary format for the admin result " + ruling + ".");
         }
     }
 
@@ -118,7 +118,7 @@ final class AdminFormats {
             case DECLINED -> new Ruling.Declined(in.text());
             case NOT_LEADER -> new Ruling.NotLeader(in.optional(BinaryInput::text));
             case STILL_WANTED -> new Ruling.StillWanted(ticket(in));
-            default -> throw new MalformedException("The kind of ruling " + kind + " is unknown.");
+            default -> throw new MalformedException("Admin result kind " + kind + " is unknown.");
         };
     }
 }

@@ -11,10 +11,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable: reads what {@link BinaryOutput} wrote. Nothing that it returns shares memory with the buffer, since Artery
- * reuses its buffers. A length is believed only if that many bytes are there, so that damaged bytes cannot make it
- * allocate more than a small multiple of their own size. Whatever does not fit throws {@link MalformedException};
- * nothing has a default.
+ * Reads what {@link BinaryOutput} wrote. Results never share memory with a {@link ByteBuffer}, because Artery reuses
+ * its buffers. Each length is checked against the remaining bytes, so corrupt input cannot cause allocations beyond a
+ * small multiple of its size. Invalid input throws {@link MalformedException}; no field has a default. Not thread-safe.
  */
 public final class BinaryInput {
     private static final long ARRAY_BYTES_MAX = Integer.MAX_VALUE - 8;
@@ -28,10 +27,10 @@ public final class BinaryInput {
     private final @Nullable Blocks blocks;
     private final List<String> remembered = new ArrayList<>(4);
     private ByteBuffer buffer;
-    /** How many blocks were begun, and how many bytes are behind the one that is being read. */
+    /** The number of blocks opened so far. {@link #bytesAfterBlock} counts the bytes after the current one. */
     private int begun;
 
-    private long behind;
+    private long bytesAfterBlock;
     private int version;
     private int depth;
 
@@ -43,12 +42,12 @@ public final class BinaryInput {
     BinaryInput(Blocks blocks) {
         this.buffer = ByteBuffer.allocate(0);
         this.blocks = blocks;
-        this.behind = blocks.size();
+        this.bytesAfterBlock = blocks.size();
     }
 
     public int octet() {
         need(1);
-        turn();
+        advanceBlock();
         return buffer.get() & 0xFF;
     }
 
@@ -66,7 +65,7 @@ public final class BinaryInput {
     boolean flag() {
         int value = octet();
         if (value > 1) {
-            throw new MalformedException("A flag is 0 or 1, but this one is " + value + at());
+            throw new MalformedException("A flag must be 0 or 1, but is " + value + at());
         }
         return value == 1;
     }
@@ -83,7 +82,7 @@ public final class BinaryInput {
                 return value;
             }
         }
-        throw new MalformedException("A number does not end within 64 bits" + at());
+        throw new MalformedException("A variable-length number exceeds 64 bits" + at());
     }
 
     long signed() {
@@ -109,8 +108,8 @@ public final class BinaryInput {
     }
 
     /**
-     * What {@link BinaryOutput#blocks} or {@link BinaryOutput#bytes} wrote. Shared if this reads blocks, which nobody
-     * writes to.
+     * Reads what {@link BinaryOutput#blocks} or {@link BinaryOutput#bytes} wrote. Shares memory if the input is blocks,
+     * which are never modified.
      */
     Blocks blocks() {
         long size = count("bytes", Long.MAX_VALUE);
@@ -142,12 +141,12 @@ public final class BinaryInput {
         long number = number();
         if (number != 0) {
             if (number < 0 || number > remembered.size()) {
-                throw new MalformedException("Text number " + number + " is meant, but there were only "
-                        + remembered.size() + " so far" + at());
+                throw new MalformedException("A back-reference names string " + number + ", but only "
+                        + remembered.size() + " strings precede it" + at());
             }
             return remembered.get((int) number - 1);
         }
-        // The same object in each message: it is compared and looked up for each command, and outlives it.
+        // Interned, because the string is compared and looked up for each command and outlives the message.
         String value = text().intern();
         if (remembered.size() < BinaryOutput.REMEMBERED) {
             remembered.add(value);
@@ -155,7 +154,7 @@ public final class BinaryInput {
         return value;
     }
 
-    /** The length of a list. */
+    /** Reads the length of a list. */
     int elements() {
         return (int) count("elements", ARRAY_BYTES_MAX);
     }
@@ -177,18 +176,18 @@ public final class BinaryInput {
         return flag() ? reader.read(this) : null;
     }
 
-    /** Nothing may follow: bytes that nobody reads mean that writer and reader do not agree. */
+    /** Checks that no bytes remain. Trailing bytes mean that writer and reader disagree about the format. */
     public void end() {
         if (remaining() > 0) {
-            throw new MalformedException("There are " + remaining() + " bytes too many" + at());
+            throw new MalformedException("There are " + remaining() + " trailing bytes" + at());
         }
     }
 
-    /** Each element has at least one byte, so a count above what is left is wrong. */
+    /** Reads a count. Each element takes at least one byte, so it cannot exceed the remaining bytes. */
     private long count(String what, long max) {
         long count = number();
         if (count < 0 || count > remaining() || count > max) {
-            throw new MalformedException("There are said to be " + Long.toUnsignedString(count) + " " + what
+            throw new MalformedException("The input declares " + Long.toUnsignedString(count) + " " + what
                     + ", but only " + Math.min(remaining(), max) + " bytes are left" + at());
         }
         return count;
@@ -196,30 +195,30 @@ public final class BinaryInput {
 
     private void need(int bytes) {
         if (remaining() < bytes) {
-            throw new MalformedException(
-                    "The bytes end too early: " + bytes + " more are needed, " + remaining() + " are left" + at());
+            throw new MalformedException("The input is truncated: " + bytes + " more bytes are needed, but "
+                    + remaining() + " are" + " left" + at());
         }
     }
 
     private long remaining() {
-        return buffer.remaining() + behind;
+        return buffer.remaining() + bytesAfterBlock;
     }
 
-    /** Begins the next block when one is at its end. */
-    private void turn() {
-        if (!buffer.hasRemaining() && behind > 0 && blocks != null) {
+    /** Moves to the next block if the current one is exhausted. */
+    private void advanceBlock() {
+        if (!buffer.hasRemaining() && bytesAfterBlock > 0 && blocks != null) {
             buffer = ByteBuffer.wrap(blocks.arrays().get(begun));
-            behind -= buffer.remaining();
+            bytesAfterBlock -= buffer.remaining();
             begun++;
         }
     }
 
-    /** So many as are known to be there. */
+    /** Reads {@code size} bytes. The caller has checked that they are available. */
     private byte[] take(int size) {
         byte[] value = new byte[size];
         int at = 0;
         while (at < size) {
-            turn();
+            advanceBlock();
             int some = Math.min(size - at, buffer.remaining());
             buffer.get(value, at, some);
             at += some;
@@ -230,7 +229,7 @@ public final class BinaryInput {
     private void skip(long size) {
         long left = size;
         while (left > 0) {
-            turn();
+            advanceBlock();
             int some = (int) Math.min(left, buffer.remaining());
             buffer.position(buffer.position() + some);
             left -= some;
@@ -244,7 +243,7 @@ public final class BinaryInput {
                     .decode(ByteBuffer.wrap(utf8))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new MalformedException("A text is not UTF-8" + at());
+            throw new MalformedException("A string is not valid UTF-8" + at());
         }
     }
 

@@ -10,12 +10,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable: writes the fields of one message into a buffer or into blocks, or only counts their bytes, so that a heap
- * array is made once and in its right size. What it writes does not depend on the byte order of the buffer (Artery's
- * are little endian), and it leaves that order as it is.
+ * Writes the fields of one message into a buffer or into blocks, or only counts their bytes so that an array can be
+ * allocated at its exact size. The output does not depend on the buffer's byte order (Artery's buffers are
+ * little-endian), and that order is left unchanged. Not thread-safe.
  */
 public final class BinaryOutput {
-    /** How many texts of one message are remembered, so that a repetition costs a byte. */
+    /** The number of strings per message that {@link #repeated} can replace with a one-byte back-reference. */
     static final int REMEMBERED = 64;
 
     private final @Nullable ByteBuffer buffer;
@@ -29,40 +29,41 @@ public final class BinaryOutput {
     }
 
     /**
-     * Writes from the buffer's position on.
+     * Creates a writer that starts at the buffer's position.
      *
-     * @param buffer heap or direct, of any byte order; its overflow is let through, since Artery tells it by that
-     * @return a writer
+     * @param buffer a heap or direct buffer of any byte order; an overflow exception propagates, because Artery detects
+     *     oversized messages by it
+     * @return the writer
      */
     public static BinaryOutput into(ByteBuffer buffer) {
         return new BinaryOutput(buffer, null);
     }
 
     /**
-     * Writes behind what is there.
+     * Creates a writer that appends to blocks, for output that may be too large for an array.
      *
-     * @param blocks what is too large for an array
-     * @return a writer
+     * @param blocks the destination
+     * @return the writer
      */
     static BinaryOutput into(Blocks.Builder blocks) {
         return new BinaryOutput(null, blocks);
     }
 
     /**
-     * Writes nothing.
+     * Creates a writer that only counts bytes.
      *
-     * @return a writer whose {@link #counted()} is the size of what another one would have written
+     * @return a writer whose {@link #counted()} is the size of the output
      */
     static BinaryOutput counting() {
         return new BinaryOutput(null, null);
     }
 
-    /** In bytes; fails where no array could hold them. */
+    /** The number of bytes counted. Throws if it overflows an {@code int}. */
     int counted() {
         return Math.toIntExact(counted);
     }
 
-    /** As {@link #counted()}, for what may be larger than any array. */
+    /** Like {@link #counted()}, for output that may be larger than an array. */
     long total() {
         return counted;
     }
@@ -81,7 +82,10 @@ public final class BinaryOutput {
         octet(value ? 1 : 0);
     }
 
-    /** Seven bits a byte, the lowest first: small values that are not negative are short; any value is kept. */
+    /**
+     * Writes a varint: seven bits per byte, lowest first. Any value is preserved, and small non-negative ones are
+     * short.
+     */
     public void number(long value) {
         if (buffer == null && blocks == null) {
             int bits = Long.SIZE - Long.numberOfLeadingZeros(value | 1);
@@ -96,12 +100,12 @@ public final class BinaryOutput {
         octet((int) rest);
     }
 
-    /** As {@link #number}, for values near zero on both sides of it. */
+    /** Writes a zigzag varint, which is also short for small negative values. */
     void signed(long value) {
         number(value << 1 ^ value >> 63);
     }
 
-    /** Eight bytes, the highest first: for values without a usual size. */
+    /** Writes eight bytes, big-endian, for values that are not usually small. */
     public void fixed(long value) {
         if (buffer != null) {
             buffer.putLong(buffer.order() == ByteOrder.BIG_ENDIAN ? value : Long.reverseBytes(value));
@@ -122,7 +126,7 @@ public final class BinaryOutput {
         contents(value);
     }
 
-    /** In the form of {@link #bytes}. */
+    /** Writes blocks in the format of {@link #bytes}. */
     void blocks(Blocks value) {
         number(value.size());
         if (blocks != null) {
@@ -146,7 +150,9 @@ public final class BinaryOutput {
         bytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A text that may come many times in one message, as the names of classes do: 0 and the text, or its number. */
+    /**
+     * Writes a string that may recur in a message, such as a class name: 0 and the string at first, then its number.
+     */
     public void repeated(String value) {
         for (int i = 0; i < remembered.size(); i++) {
             if (remembered.get(i).equals(value)) {

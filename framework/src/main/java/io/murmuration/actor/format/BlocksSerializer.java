@@ -5,12 +5,12 @@ import org.apache.pekko.serialization.JSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The binary form of {@code byte[][]}, in which Snapshots hands a snapshot to its store: how many arrays, then each.
- * The embedded store does not need it. Any other gets one array of it, so a snapshot must fit into one there.
+ * Serializes the {@code byte[][]} in which a snapshot is passed to its store: the number of arrays, then each array.
+ * The embedded store does not need it. Any other store receives a single array, which limits the snapshot's size.
  * Thread-safe.
  */
 public class BlocksSerializer extends JSerializer {
-    /** On disk with each snapshot of such a store: not configurable. */
+    /** Stored with each snapshot in such a store, so it is not configurable. */
     static final int IDENTIFIER = 7714;
 
     @Override
@@ -28,14 +28,14 @@ public class BlocksSerializer extends JSerializer {
         return toBinary((byte[][]) arrays, Integer.MAX_VALUE - 8);
     }
 
-    /** {@code bytesMax} is what an array can hold. */
+    /** Serializes into one array of at most {@code bytesMax} bytes. */
     static byte[] toBinary(byte[][] arrays, int bytesMax) {
         BinaryOutput size = BinaryOutput.counting();
         write(size, arrays);
         if (size.total() > bytesMax) {
-            throw new IllegalArgumentException("A snapshot of " + size.total() + " bytes does not fit into an array,"
-                    + " which the plugin of murmuration.snapshot-plugin needs; take \"murmuration.snapshot-store\","
-                    + " which needs none, or split the state into more groups.");
+            throw new IllegalArgumentException("A snapshot of " + size.total() + " bytes does not fit into one array,"
+                    + " which the plugin set in murmuration.snapshot-plugin requires. Use"
+                    + " \"murmuration.snapshot-store\", which has no such limit, or split the state into more groups.");
         }
         byte[] whole = new byte[size.counted()];
         write(BinaryOutput.into(ByteBuffer.wrap(whole)), arrays);

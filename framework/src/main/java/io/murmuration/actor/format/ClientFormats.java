@@ -22,7 +22,7 @@ import io.murmuration.core.model.ClientRpc.Ruled;
 import io.murmuration.core.model.Rpc;
 import java.util.List;
 
-/** The binary forms of what Gateways ask and are answered. Each message begins with the Gateway's life. */
+/** The binary formats of Gateways' requests and their responses. Each message begins with the Gateway's instance id. */
 final class ClientFormats {
     private static final int REPLIED = 1;
     private static final int DECLINED = 2;
@@ -37,11 +37,7 @@ final class ClientFormats {
 
     private ClientFormats() {}
 
-    /**
-     * Gateways.
-     *
-     * @return a form for each {@link ClientRpc}
-     */
+    /** {@return a format for each {@link ClientRpc}} */
     static List<Format<? extends Rpc>> client() {
         return List.of(
                 client("go", Open.class, (out, it) -> out.number(it.batch()), in -> new Open(in.uuid(), in.number())),
@@ -69,20 +65,20 @@ final class ClientFormats {
     }
 
     private static <T extends ClientRpc> Format<T> client(
-            String manifest, Class<T> type, Format.Writer<T> behindLife, Format.Reader<T> reader) {
-        return client(manifest, 1, type, behindLife, reader);
+            String manifest, Class<T> type, Format.Writer<T> fieldWriter, Format.Reader<T> reader) {
+        return client(manifest, 1, type, fieldWriter, reader);
     }
 
-    /** The life is written here, and read by each reader as the first field of its record. */
+    /** Writes the instance id before the other fields. Each reader must read it as the first field of its record. */
     private static <T extends ClientRpc> Format<T> client(
-            String manifest, int version, Class<T> type, Format.Writer<T> behindLife, Format.Reader<T> reader) {
+            String manifest, int version, Class<T> type, Format.Writer<T> fieldWriter, Format.Reader<T> reader) {
         return new Format<>(
                 manifest,
                 version,
                 type,
                 (out, message) -> {
                     out.uuid(message.life());
-                    behindLife.write(out, message);
+                    fieldWriter.write(out, message);
                 },
                 reader);
     }
@@ -133,7 +129,7 @@ final class ClientFormats {
         return new Outcomes(in.uuid(), in.number(), in.list(ClientFormats::outcome));
     }
 
-    /** Also part of a snapshot: a change here raises the version of both. */
+    /** Snapshots use this format too, so a change requires a new version of both the message and the snapshot. */
     static void write(BinaryOutput out, Outcome outcome) {
         out.number(outcome.serial());
         out.number(outcome.index());
@@ -208,7 +204,7 @@ final class ClientFormats {
         } else if (reply instanceof Reply.Forgotten) {
             out.octet(FORGOTTEN);
         } else {
-            throw new IllegalArgumentException("There is no binary form for the reply " + reply + ".");
+            throw new IllegalArgumentException("There is no binary format for the reply " + reply + ".");
         }
     }
 
@@ -220,7 +216,7 @@ final class ClientFormats {
             case UNENCODABLE -> new Reply.Unencodable(in.text());
             case SESSION_UNKNOWN -> new Reply.SessionUnknown();
             case FORGOTTEN -> new Reply.Forgotten();
-            default -> throw new MalformedException("The kind of reply " + kind + " is unknown.");
+            default -> throw new MalformedException("Reply kind " + kind + " is unknown.");
         };
     }
 
@@ -240,7 +236,7 @@ final class ClientFormats {
             case OVERLOADED -> Refusal.OVERLOADED;
             case CLOSED -> Refusal.CLOSED;
             case UNKNOWN_TYPE -> Refusal.UNKNOWN_TYPE;
-            default -> throw new MalformedException("The kind of refusal " + code + " is unknown.");
+            default -> throw new MalformedException("Refusal kind " + code + " is unknown.");
         };
     }
 }

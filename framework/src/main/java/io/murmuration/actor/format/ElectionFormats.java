@@ -17,15 +17,11 @@ import io.murmuration.core.model.FoundingRpc.Knows;
 import io.murmuration.core.model.Rpc;
 import java.util.List;
 
-/** The binary forms of what Elections, and GroupActors while they found, say to each other. */
+/** The binary formats of election and bootstrap messages. */
 final class ElectionFormats {
     private ElectionFormats() {}
 
-    /**
-     * Elections.
-     *
-     * @return a form for each {@link ElectionRpc}
-     */
+    /** {@return a format for each {@link ElectionRpc}} */
     static List<Format<? extends Rpc>> election() {
         return List.of(
                 Format.first("pv", PreVote.class, ElectionFormats::write, ElectionFormats::preVote),
@@ -42,11 +38,7 @@ final class ElectionFormats {
                         in -> new CampaignNow(in.number(), in.number())));
     }
 
-    /**
-     * Founding.
-     *
-     * @return a form for each {@link FoundingRpc}
-     */
+    /** {@return a format for each {@link FoundingRpc}} */
     static List<Format<? extends Rpc>> founding() {
         return List.of(
                 Format.first("fa", AreYouEmpty.class, (out, empty) -> {}, in -> new AreYouEmpty()),

@@ -8,11 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The binary form of log entries, the same on the wire and on disk. The command in an entry stays as its asker encoded
- * it. Of the commands that a Gateway sent together only the first has numbers: those of the others follow from them.
+ * The binary format of log entries, the same on the wire and on disk. A command stays as its client encoded it. In a
+ * batch of commands from one Gateway, only the first stores its index, term, time and session fields; the others derive
+ * theirs from it.
  */
 final class EntryFormat {
-    /** In place of an index, as which no entry has it: the next command of the same message, and nothing else. */
+    /** Written in place of the index, which is never 0: the entry is the next command of the same batch. */
     private static final long FOLLOWS = 0;
 
     private static final int NO_OP = 1;
@@ -74,7 +75,7 @@ final class EntryFormat {
 
     private static Entry following(@Nullable Entry before, BinaryInput in) {
         if (before == null || !(before.payload() instanceof Payload.Proposed last)) {
-            throw new MalformedException("An entry is said to follow a command, but there is none before it.");
+            throw new MalformedException("An entry claims to follow a command, but no command precedes it.");
         }
         return new Entry(
                 new EntryId(before.index() + 1, before.term()),
@@ -105,7 +106,7 @@ final class EntryFormat {
             out.octet(ModelFormat.hasFeatureLevel(set.members()) ? MEMBERS_SET_WITH_LEVEL : MEMBERS_SET);
             ModelFormat.writeWithLevel(out, set.members());
         } else {
-            throw new IllegalArgumentException("There is no binary form for the payload " + payload + ".");
+            throw new IllegalArgumentException("There is no binary format for the payload " + payload + ".");
         }
     }
 
@@ -117,7 +118,7 @@ final class EntryFormat {
             case PROPOSED -> new Payload.Proposed(in.number(), in.number(), in.number(), ModelFormat.encoded(in));
             case MEMBERS_SET, MEMBERS_SET_WITH_LEVEL ->
                 new Payload.MembersSet(ModelFormat.membersWithLevel(in, kind == MEMBERS_SET_WITH_LEVEL));
-            default -> throw new MalformedException("The kind of payload " + kind + " is unknown.");
+            default -> throw new MalformedException("Payload kind " + kind + " is unknown.");
         };
     }
 }

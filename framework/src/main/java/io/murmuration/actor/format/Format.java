@@ -4,16 +4,16 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * The binary form of one type, written by hand. Whoever changes what {@code writer} writes raises {@code version}: the
- * golden files fail otherwise.
+ * The binary format of one type. Any change to what {@code writer} writes requires a new {@code version}; the golden
+ * files enforce this.
  *
- * @param manifest one or two characters that name the type on the wire or on disk; never used again for another type
- * @param oldest the first version that {@code reader} understands
- * @param version the last version that is read
+ * @param manifest one or two characters that name the type on the wire or on disk; never reused for another type
+ * @param oldest the oldest version that {@code reader} supports
+ * @param version the newest version that {@code reader} supports
  * @param type the class of the values
  * @param writer writes the fields
  * @param reader reads the fields
- * @param versionOf the version in which a value is written
+ * @param versionOf returns the version in which a value is written
  * @param <T> the type of the values
  */
 public record Format<T>(
@@ -25,11 +25,11 @@ public record Format<T>(
         Reader<T> reader,
         ToIntFunction<T> versionOf) {
 
-    /** A form that is always written in its last version. */
+    /** Creates a format that is always written in its newest version. */
     Format(String manifest, int oldest, int version, Class<T> type, Writer<T> writer, Reader<T> reader) {
         this(manifest, oldest, version, type, writer, reader, value -> version);
     }
-    /** A form of which no earlier version is read. */
+    /** Creates a format that supports only one version. */
     Format(String manifest, int version, Class<T> type, Writer<T> writer, Reader<T> reader) {
         this(manifest, version, version, type, writer, reader);
     }
@@ -44,8 +44,8 @@ public record Format<T>(
         /**
          * Writes the fields.
          *
-         * @param out where to
-         * @param value what
+         * @param out the destination
+         * @param value the value to write
          */
         void write(BinaryOutput out, T value);
     }
@@ -60,32 +60,32 @@ public record Format<T>(
         /**
          * Reads the fields in the order in which they were written.
          *
-         * @param in where from
-         * @return an equal value
-         * @throws MalformedException if the bytes do not fit
+         * @param in the source
+         * @return a value equal to the one written
+         * @throws MalformedException if the bytes are invalid
          */
         T read(BinaryInput in);
     }
 
     /**
-     * The first version of a form.
+     * Creates version 1 of a format.
      *
      * @param manifest names the type
-     * @param type the class
+     * @param type the class of the values
      * @param writer writes the fields
      * @param reader reads the fields
-     * @param <T> the type
-     * @return the form
+     * @param <T> the type of the values
+     * @return the format
      */
     static <T> Format<T> first(String manifest, Class<T> type, Writer<T> writer, Reader<T> reader) {
         return new Format<>(manifest, 1, type, writer, reader);
     }
 
     /**
-     * Writes the fields of a value that is known to be of this type.
+     * Writes the fields of a value.
      *
-     * @param out where to
-     * @param value what
+     * @param out the destination
+     * @param value an instance of {@link #type}
      */
     void write(BinaryOutput out, Object value) {
         writer.write(out, type.cast(value));

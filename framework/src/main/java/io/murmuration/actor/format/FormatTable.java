@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * All forms of one family of types, by class and by manifest. An unknown manifest or version is an error that names
- * both; it never becomes a default (term 0 would be one).
+ * Looks up the formats of one family of types by class or by manifest. An unknown manifest or version causes an error
+ * that names both. It never yields a default value, such as term 0.
  *
  * @param <B> the sealed interface of the types
  */
@@ -19,18 +19,18 @@ public final class FormatTable<B> {
     private final Map<String, Format<? extends B>> byManifest = new HashMap<>();
 
     /**
-     * A table.
+     * Creates a table.
      *
-     * @param serializer who has it, for messages
-     * @param formats the forms
-     * @throws IllegalArgumentException if two forms share a manifest or a type
+     * @param serializer the name of the serializer that uses it, for error messages
+     * @param formats the formats
+     * @throws IllegalArgumentException if two formats share a manifest or a type
      */
     FormatTable(String serializer, Stream<List<Format<? extends B>>> formats) {
         this.serializer = serializer;
         formats.flatMap(List::stream).forEach(format -> {
             if (byType.put(format.type(), format) != null || byManifest.put(format.manifest(), format) != null) {
                 throw new IllegalArgumentException(
-                        "Two forms for " + format.type() + " or \"" + format.manifest() + "\".");
+                        "Duplicate format for " + format.type() + " or \"" + format.manifest() + "\".");
             }
         });
     }
@@ -40,34 +40,34 @@ public final class FormatTable<B> {
     }
 
     /**
-     * How to write a value.
+     * Finds the format in which to write a value.
      *
      * @param value the value
-     * @return its form
+     * @return its format
      * @throws IllegalArgumentException if it has none
      */
     public Format<? extends B> of(Object value) {
         Format<? extends B> format = byType.get(value.getClass());
         if (format == null) {
             throw new IllegalArgumentException(
-                    serializer + " has no binary form for " + value.getClass().getName() + ".");
+                    serializer + " has no binary format for " + value.getClass().getName() + ".");
         }
         return format;
     }
 
     /**
-     * How to read what was written under a manifest.
+     * Reads the version, and finds the format that supports it.
      *
-     * @param manifest the manifest
-     * @param in at the version, which stands first
-     * @return the form
+     * @param manifest the manifest of the bytes
+     * @param in the input, positioned at the leading version byte
+     * @return the format
      */
     Format<? extends B> read(String manifest, BinaryInput in) {
         int version = in.readVersion();
         Format<? extends B> format = byManifest.get(manifest);
         if (format == null) {
             throw new MalformedException(serializer + " does not know the manifest \"" + manifest + "\" (version "
-                    + version + "): a newer version of Murmuration wrote it. Update this node.");
+                    + version + "): a newer version of Murmuration wrote it. Upgrade this node.");
         }
         if (version < format.oldest() || version > format.version()) {
             throw new MalformedException(
@@ -79,10 +79,10 @@ public final class FormatTable<B> {
     }
 
     /**
-     * What Pekko expects of a serializer that cannot read something.
+     * Creates the exception that Pekko expects from a serializer for unreadable bytes.
      *
      * @param manifest the manifest of the bytes
-     * @param cause what is wrong with them
+     * @param cause the reason
      * @return the exception to throw
      */
     NotSerializableException unreadable(String manifest, RuntimeException cause) {

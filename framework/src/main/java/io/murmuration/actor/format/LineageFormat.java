@@ -11,7 +11,7 @@ import io.murmuration.core.model.StoreRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The binary forms of what {@link FeatureLevel#LINEAGE} adds to messages and records. */
+/** The binary formats of the messages and records that {@code FeatureLevel.LINEAGE} adds. */
 final class LineageFormat {
 
     private static final int NO_HALT = 0;
@@ -144,7 +144,7 @@ final class LineageFormat {
             case NO_HALT -> null;
             case FORK -> fork(in);
             case DUPLICATE -> new Halt.Duplicate(in.uuid(), ModelFormat.members(in));
-            default -> throw new MalformedException("The kind of halt " + kind + " is unknown.");
+            default -> throw new MalformedException("Halt kind " + kind + " is unknown.");
         };
     }
 }

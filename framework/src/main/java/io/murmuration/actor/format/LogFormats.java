@@ -24,18 +24,14 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotWanted;
 import java.util.List;
 import java.util.Set;
 
-/** The binary forms of what Logs say to each other, and of snapshots under way. */
+/** The binary formats of log replication, divergence detection and snapshot transfer messages. */
 final class LogFormats {
     /** The first version of {@link AppendEntries} that ends with a nonce. */
     private static final int WITH_NONCE = 5;
 
     private LogFormats() {}
 
-    /**
-     * Logs.
-     *
-     * @return a form for each {@link LogRpc}
-     */
+    /** {@return a format for each {@link LogRpc}} */
     static List<Format<? extends Rpc>> log() {
         return List.of(
                 new Format<>("ae", 2, 3, AppendEntries.class, LogFormats::write, LogFormats::appendEntries)
@@ -51,11 +47,7 @@ final class LogFormats {
                 Format.first("lc", LogRpc.LevelConfirmed.class, LogFormats::write, LogFormats::levelConfirmed));
     }
 
-    /**
-     * Machines.
-     *
-     * @return a form for each {@link MachineRpc}
-     */
+    /** {@return a format for each {@link MachineRpc}} */
     static List<Format<? extends Rpc>> machine() {
         return List.of(Format.first(
                 "mh",
@@ -68,11 +60,7 @@ final class LogFormats {
                 in -> new OutcomeHash(in.number(), in.fixed(), in.fixed())));
     }
 
-    /**
-     * Snapshots.
-     *
-     * @return a form for each {@link SnapshotRpc}
-     */
+    /** {@return a format for each {@link SnapshotRpc}} */
     static List<Format<? extends Rpc>> snapshot() {
         return List.of(
                 Format.first(

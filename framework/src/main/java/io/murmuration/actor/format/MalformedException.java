@@ -1,16 +1,16 @@
 package io.murmuration.actor.format;
 
 /**
- * Received or stored bytes are not what their manifest says. Becomes a {@code NotSerializableException} at the
- * serializer.
+ * Signals that received or stored bytes do not match their format. The serializers convert it to a
+ * {@code NotSerializableException}.
  */
 public final class MalformedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Says what is wrong with the bytes.
+     * Creates the exception.
      *
-     * @param message a full sentence
+     * @param message a full sentence that states what is wrong with the bytes
      */
     public MalformedException(String message) {
         super(message);

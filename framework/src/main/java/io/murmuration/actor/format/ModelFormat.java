@@ -10,8 +10,8 @@ import io.murmuration.core.model.OrderId;
 import io.murmuration.core.model.Peer;
 
 /**
- * The binary form of the vocabulary that messages and stored records share. A change here raises the version of all
- * users.
+ * The binary formats of the values that messages and stored records share. A change here requires a new version of
+ * every format that uses the value.
  */
 final class ModelFormat {
     private ModelFormat() {}
@@ -34,7 +34,7 @@ final class ModelFormat {
         return new Peer(in.text(), in.uuid());
     }
 
-    /** Who belongs to a group, without the orders that they have settled. */
+    /** Writes a configuration without its completed admin requests. */
     static void write(BinaryOutput out, Members members) {
         out.list(members.voters(), ModelFormat::write);
         out.list(members.outgoing(), ModelFormat::write);
@@ -45,7 +45,7 @@ final class ModelFormat {
         return new Members(in.list(ModelFormat::peer), in.list(ModelFormat::peer), in.list(ModelFormat::peer));
     }
 
-    /** With the orders that they have settled: in logs and snapshots. */
+    /** Writes a configuration with its completed admin requests, for logs and snapshots. */
     static void writeAll(BinaryOutput out, Members members) {
         write(out, members);
         out.list(members.orders(), ModelFormat::write);
@@ -116,7 +116,7 @@ final class ModelFormat {
         return new Encoded(serializer(in), in.repeated(), in.bytes());
     }
 
-    /** In the form of {@link Encoded}. */
+    /** Uses the same format as {@link Encoded}. */
     static void write(BinaryOutput out, EncodedState state) {
         out.signed(state.serializer());
         out.repeated(state.manifest());

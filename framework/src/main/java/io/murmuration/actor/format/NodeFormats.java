@@ -9,15 +9,11 @@ import io.murmuration.core.model.NodeRpc.LinkAt;
 import io.murmuration.core.model.Rpc;
 import java.util.List;
 
-/** The binary forms of what nodes say to each other for all of their groups. */
+/** The binary formats of node-level messages, which are not specific to one group. */
 final class NodeFormats {
     private NodeFormats() {}
 
-    /**
-     * Nodes.
-     *
-     * @return a form for each {@link io.murmuration.core.model.NodeRpc}
-     */
+    /** {@return a format for each {@link io.murmuration.core.model.NodeRpc}} */
     static List<Format<? extends Rpc>> node() {
         return List.of(
                 Format.first(
@@ -37,7 +33,7 @@ final class NodeFormats {
                         in -> new LinkAt(in.text(), Math.toIntExact(in.number()))));
     }
 
-    /** Each message in it has its own manifest and version, as if it travelled alone. */
+    /** Each message in a batch has its own manifest and version, as if it were sent alone. */
     private static void write(BinaryOutput out, Beat beat) {
         Format<? extends Rpc> format = WireSerializer.FORMATS.of(beat.message());
         out.repeated(format.manifest());
@@ -58,6 +54,6 @@ final class NodeFormats {
         if (read instanceof ElectionRpc message) {
             return message;
         }
-        throw new MalformedException("Only heartbeats travel together, not " + read + ".");
+        throw new MalformedException("A heartbeat batch may contain only election messages, not " + read + ".");
     }
 }

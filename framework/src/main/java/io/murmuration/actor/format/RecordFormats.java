@@ -10,18 +10,14 @@ import io.murmuration.core.model.StoreRecord.Prepared;
 import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
 import java.util.List;
 
-/** The binary forms of what a replica makes durable. They stay readable for as long as a journal may hold them. */
+/** The binary formats of a replica's journal records. Each must stay readable for as long as a journal may hold it. */
 final class RecordFormats {
     /** The first version of records with a {@link Base} in which its members have a feature level. */
     private static final int BASE_WITH_LEVEL = 4;
 
     private RecordFormats() {}
 
-    /**
-     * Stored records.
-     *
-     * @return a form for each {@link StoreRecord}
-     */
+    /** {@return a format for each {@link StoreRecord}} */
     static List<Format<? extends StoreRecord>> records() {
         return List.of(
                 Format.first(

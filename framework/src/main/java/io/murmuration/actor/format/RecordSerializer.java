@@ -7,12 +7,11 @@ import java.util.stream.Stream;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * The binary form of {@link StoreRecord}: the version of the record's form, then its fields. Thread-safe. Whatever it
- * cannot read is refused with a {@link NotSerializableException}, which ends the recovery: nothing is skipped, no field
- * has a default.
+ * Serializes a {@link StoreRecord} as its format version followed by its fields. Unreadable bytes cause a
+ * {@link NotSerializableException}, which fails recovery: nothing is skipped, and no field has a default. Thread-safe.
  */
 public class RecordSerializer extends SerializerWithStringManifest {
-    /** On disk with each record: not configurable. */
+    /** Stored with each record, so it is not configurable. */
     public static final int IDENTIFIER = 7712;
 
     static final FormatTable<StoreRecord> FORMATS =

@@ -7,8 +7,8 @@ import io.murmuration.core.model.Snapshot;
 import java.util.UUID;
 
 /**
- * The binary form of a {@link Snapshot}, on disk and on the wire: its version, then its fields. Whoever changes what is
- * written raises the version: the golden file fails otherwise.
+ * The binary format of a {@link Snapshot}, on disk and on the wire: its version, then its fields. Any change to the
+ * output requires a new version; the golden file enforces this.
  */
 public final class SnapshotFormat {
     /** Written while the group has activated no feature level. */
@@ -17,7 +17,7 @@ public final class SnapshotFormat {
     /** The members are followed by their feature level. */
     static final int WITH_LEVEL = 4;
 
-    /** As version 3, but for the leader's clock, which counted as right. */
+    /** Like version 3, but without the leader's clock, which is taken to equal the snapshot's time. */
     private static final int WITHOUT_CLOCK = 2;
 
     private SnapshotFormat() {}
@@ -26,9 +26,9 @@ public final class SnapshotFormat {
      * Writes a snapshot.
      *
      * @param snapshot the snapshot
-     * @param bytesMax the most bytes that it may have
+     * @param bytesMax the size limit in bytes
      * @return its bytes
-     * @throws Blocks.TooLargeException if it has more
+     * @throws Blocks.TooLargeException if it exceeds the limit
      */
     public static Blocks toBlocks(Snapshot snapshot, long bytesMax) {
         Blocks.Builder blocks = new Blocks.Builder(bytesMax);
@@ -41,7 +41,7 @@ public final class SnapshotFormat {
      *
      * @param blocks what {@link #toBlocks} returned
      * @return an equal snapshot
-     * @throws MalformedException if the bytes do not fit
+     * @throws MalformedException if the bytes are invalid
      */
     public static Snapshot fromBlocks(Blocks blocks) {
         return wellFormed(SnapshotFormat::read, new BinaryInput(blocks));
@@ -52,13 +52,13 @@ public final class SnapshotFormat {
         try {
             return reader.read(in);
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new MalformedException("The snapshot holds an impossible value: " + e.getMessage());
+            throw new MalformedException("The snapshot contains an invalid value: " + e.getMessage());
         }
     }
 
     private static Snapshot read(BinaryInput in) {
         int version = version(in);
-        Head head = behindVersion(in);
+        Head head = headAfterVersion(in);
         long time = in.signed();
         Snapshot snapshot = new Snapshot(
                 head.group(),
@@ -79,22 +79,23 @@ public final class SnapshotFormat {
     /** The group, last entry and configuration with which a stored snapshot begins. */
     public record Head(UUID group, EntryId last, Members members) {}
 
-    /** What the bytes of a snapshot begin with. */
+    /** Reads only the header of a snapshot. */
     public static Head head(BinaryInput in) {
         int unused = version(in);
-        return wellFormed(SnapshotFormat::behindVersion, in);
+        return wellFormed(SnapshotFormat::headAfterVersion, in);
     }
 
     private static int version(BinaryInput in) {
         int version = in.readVersion();
         if (version < WITHOUT_CLOCK || version > WITH_LEVEL) {
-            throw new MalformedException("The snapshot has version " + version + ", and this is read here: "
+            throw new MalformedException("The snapshot has version " + version + ", which this build does not"
+                    + " support; its newest is version "
                     + WITH_LEVEL + ". Another version of Murmuration wrote it; run the same version on all nodes.");
         }
         return version;
     }
 
-    private static Head behindVersion(BinaryInput in) {
+    private static Head headAfterVersion(BinaryInput in) {
         return new Head(
                 in.uuid(), ModelFormat.entryId(in), ModelFormat.membersWithLevel(in, in.version() >= WITH_LEVEL));
     }

@@ -9,12 +9,11 @@ import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * The binary form of {@link Wire}: the version of the body's form, the envelope, the body. The manifest names the type
- * of the body. Thread-safe. Whatever it cannot read is refused with a {@link NotSerializableException}; no field has a
- * default.
+ * Serializes a {@link Wire} as the body's format version, the envelope and the body. The manifest names the type of the
+ * body. Unreadable bytes cause a {@link NotSerializableException}; no field has a default. Thread-safe.
  */
 public class WireSerializer extends SerializerWithStringManifest implements ByteBufferSerializer {
-    /** On the wire in each message: not configurable. */
+    /** Sent with each message, so it is not configurable. */
     static final int IDENTIFIER = 7711;
 
     public static final FormatTable<Rpc> FORMATS = new FormatTable<>(
@@ -64,7 +63,7 @@ public class WireSerializer extends SerializerWithStringManifest implements Byte
         return read(buffer, manifest);
     }
 
-    /** What {@link #write} wrote, to the end of the buffer. */
+    /** Reads what {@link #write} wrote, which must extend to the end of the buffer. */
     public static Wire read(ByteBuffer buffer, String manifest) throws NotSerializableException {
         try {
             BinaryInput in = new BinaryInput(buffer);
@@ -80,7 +79,7 @@ public class WireSerializer extends SerializerWithStringManifest implements Byte
         }
     }
 
-    /** Everything but the manifest. */
+    /** Writes everything except the manifest. */
     public static void write(Wire wire, BinaryOutput out) {
         Format<? extends Rpc> format = FORMATS.of(wire.body());
         out.octet(format.versionFor(wire.body()));

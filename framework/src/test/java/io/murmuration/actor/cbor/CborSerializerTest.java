@@ -96,6 +96,6 @@ class CborSerializerTest {
 
         assertThatThrownBy(() -> cbor.fromBinary(new byte[] {(byte) 0xA0}, CodecTypeCheckTest.Supplied.class.getName()))
                 .isInstanceOf(NotSerializableException.class)
-                .hasMessageContaining("takes only");
+                .hasMessageContaining("accepts only");
     }
 }

@@ -375,7 +375,8 @@ class CodecFidelityTest {
                 .isInstanceOf(Codec.CodecException.class);
         EncodedState forged = new EncodedState(
                 CborSerializer.IDENTIFIER, "java.util.List<java.io.File>", Blocks.of(new byte[] {(byte) 0x80}));
-        assertThatThrownBy(() -> codec.decodeState(forged)).hasMessageContaining("is none of the commands");
+        assertThatThrownBy(() -> codec.decodeState(forged))
+                .hasMessageContaining("is not a command, reply or state type");
     }
 
     /** Writes only the names, so the note is lost. */

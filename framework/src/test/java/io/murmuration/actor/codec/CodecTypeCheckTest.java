@@ -78,8 +78,8 @@ public class CodecTypeCheckTest {
 
     @Test
     void aComponentWithoutADefiniteTypeIsRefused() {
-        assertRefused(0L, Anything.class).hasMessageContaining("Anything.value").hasMessageContaining("definite type");
-        assertRefused(0L, RawList.class).hasMessageContaining("RawList.values").hasMessageContaining("definite type");
+        assertRefused(0L, Anything.class).hasMessageContaining("Anything.value").hasMessageContaining("specific type");
+        assertRefused(0L, RawList.class).hasMessageContaining("RawList.values").hasMessageContaining("specific type");
         assertRefused(0L, AnyKey.class).hasMessageContaining("AnyKey.byKey").hasMessageContaining("keys");
     }
 

@@ -237,7 +237,7 @@ public class CodecUserTest {
 
         assertThatThrownBy(() -> codec.encode(new Answer(new Circle(1), Optional.empty())))
                 .isInstanceOf(CodecException.class)
-                .hasMessageContaining("Answer is none of the commands, replies and states");
+                .hasMessageContaining("Answer is not a command, reply or state type");
         for (String name : List.of(Answer.class.getName(), "java.io.File", "javax.script.ScriptEngineManager", "")) {
             assertThatThrownBy(
                             () -> codec.decode(new Encoded(CborSerializer.IDENTIFIER, name, new byte[] {(byte) 0xA0})))
@@ -264,7 +264,7 @@ public class CodecUserTest {
             assertThatThrownBy(() -> codec.decode(new Encoded(serializer, "x", new byte[8])))
                     .isInstanceOf(CodecException.class)
                     .hasMessageContaining("is bound to the serializer " + serializer)
-                    .hasMessageContaining("it is not asked");
+                    .hasMessageContaining("its bytes are not decoded");
         }
     }
 
@@ -381,7 +381,7 @@ public class CodecUserTest {
             assertThatThrownBy(() ->
                             codec.decode(new Encoded(marked.serializer(), Stranger.class.getName(), marked.bytes())))
                     .isInstanceOf(CodecException.class)
-                    .hasMessageContaining("Stranger is none of the commands");
+                    .hasMessageContaining("Stranger is not a command, reply or state type");
         } finally {
             ActorTestKit.shutdown(bound);
         }

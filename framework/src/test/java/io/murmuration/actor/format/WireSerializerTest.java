@@ -173,7 +173,7 @@ class WireSerializerTest {
     void aFlagThatIsNeitherZeroNorOneIsRefused() {
         assertThatThrownBy(() -> new BinaryInput(ByteBuffer.wrap(new byte[] {2})).flag())
                 .isInstanceOf(MalformedException.class)
-                .hasMessageContaining("this one is 2");
+                .hasMessageContaining("but is 2");
     }
 
     @Test
@@ -187,9 +187,9 @@ class WireSerializerTest {
         byte[] refusal = serializer.toBinary(WireSamples.wires().get("ReadRefused without a hint"));
         refusal[refusal.length - 2] = 9;
 
-        assertThatThrownBy(() -> serializer.fromBinary(entry, "ae")).hasMessageContaining("payload 9");
-        assertThatThrownBy(() -> serializer.fromBinary(reply, "cr")).hasMessageContaining("reply 9");
-        assertThatThrownBy(() -> serializer.fromBinary(refusal, "rx")).hasMessageContaining("refusal 9");
+        assertThatThrownBy(() -> serializer.fromBinary(entry, "ae")).hasMessageContaining("Payload kind 9");
+        assertThatThrownBy(() -> serializer.fromBinary(reply, "cr")).hasMessageContaining("Reply kind 9");
+        assertThatThrownBy(() -> serializer.fromBinary(refusal, "rx")).hasMessageContaining("Refusal kind 9");
     }
 
     @Test
