@@ -3,34 +3,33 @@ package io.murmuration.core.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server must never forget (figure 2, persistent state): the latest term it has seen and whom it voted for in
- * that term. One record on disk, never two.
+ * A server's current term and its vote in that term (figure 2, persistent state). Both are always stored in one record.
  *
  * @param term currentTerm
- * @param votedFor who received the vote in that term, or null if nobody has
+ * @param votedFor the candidate that received the vote in that term, or null if none has
  */
 public record Ballot(long term, @Nullable Peer votedFor) {
     /** Before the first election. */
     public static final Ballot NONE = new Ballot(0, null);
 
     /**
-     * The same server in a later term, its vote not yet given.
+     * Advances to a later term.
      *
      * @param later a higher term
-     * @return an open ballot
+     * @return a ballot of that term without a vote
      */
     public Ballot advancedTo(long later) {
         if (later <= term) {
-            throw new InvariantViolation("Terms only rise: " + term + " cannot be followed by " + later + ".");
+            throw new InvariantViolation("Terms must increase: " + term + " cannot be followed by " + later + ".");
         }
         return new Ballot(later, null);
     }
 
     /**
-     * This ballot with the vote given.
+     * Records the vote of this term.
      *
-     * @param candidate who receives it
-     * @return a closed ballot of the same term
+     * @param candidate the candidate that receives it
+     * @return a ballot of the same term with the vote
      */
     public Ballot castFor(Peer candidate) {
         if (votedFor != null && !votedFor.equals(candidate)) {
@@ -41,10 +40,11 @@ public record Ballot(long term, @Nullable Peer votedFor) {
     }
 
     /**
-     * Which of two ballots of one server is the later one: the higher term wins, and within a term a vote beats none.
+     * Returns the later of two ballots of one server: the one with the higher term, or within a term the one with a
+     * vote.
      *
      * @param other another ballot of the same server
-     * @return the later of both
+     * @return the later ballot
      */
     public Ballot laterOf(Ballot other) {
         if (term != other.term) {

@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Any number of bytes in blocks of at most {@link #BLOCK_BYTES}: what is as large as a state. One array of that size
- * would stop all threads, heartbeats too, while it is cleared or copied, since the JVM cannot stop a thread within one
- * such step. Equal by contents, however they are cut. Immutable: nobody writes to an array once it is in here.
+ * An immutable byte sequence of any length, held in blocks of at most {@link #BLOCK_BYTES}. It is used for encoded
+ * states and snapshots. A single array of that size could pause all threads, including heartbeats, because the JVM
+ * cannot reach a safepoint while it clears or copies an array.
+ *
+ * <p>Two instances are equal if their bytes are equal, regardless of block boundaries. An array must not be modified
+ * once it has been passed to this class.
  */
 public final class Blocks {
     /**
-     * The largest block. With its header it fills a region of the garbage collector G1 where the heap has 2 to 4 GiB,
-     * and two where it is smaller: then G1 never copies it, which it would do while all threads stand still.
+     * The maximum size of a block. With its array header, a block fills one region of the G1 garbage collector on a
+     * heap of 2 to 4 GiB, and two regions on a smaller heap. G1 therefore never copies it during a pause.
      */
     public static final int BLOCK_BYTES = (2 << 20) - 64;
 
@@ -32,10 +35,10 @@ public final class Blocks {
     }
 
     /**
-     * Takes arrays over.
+     * Wraps arrays, taking ownership of them.
      *
-     * @param arrays in their order; not copied but where one exceeds a block
-     * @return their bytes
+     * @param arrays the arrays in order; only those larger than a block are copied
+     * @return their concatenated bytes
      */
     public static Blocks of(byte[]... arrays) {
         List<byte[]> blocks = new ArrayList<>(arrays.length);
@@ -50,35 +53,35 @@ public final class Blocks {
     }
 
     /**
-     * All bytes.
+     * Returns the total length.
      *
-     * @return how many there are
+     * @return the number of bytes
      */
     public long size() {
         return ends.length == 0 ? 0 : ends[ends.length - 1];
     }
 
     /**
-     * The blocks.
+     * Returns the underlying arrays, which must not be modified.
      *
-     * @return in their order, none of them empty; nobody writes to them
+     * @return the blocks in order; none is empty
      */
     public List<byte[]> arrays() {
         return arrays;
     }
 
     /**
-     * A part. Blocks that lie wholly in it are shared, not copied.
+     * Returns a range of the bytes. Blocks that lie entirely within the range are shared, not copied.
      *
-     * @param from where it begins
-     * @param to where it ends, exclusive
-     * @return its bytes
-     * @throws IndexOutOfBoundsException if there are no such bytes
+     * @param from the start offset, inclusive
+     * @param to the end offset, exclusive
+     * @return the bytes in the range
+     * @throws IndexOutOfBoundsException if the range is out of bounds
      */
     public Blocks slice(long from, long to) {
         if (from < 0 || from > to || to > size()) {
             throw new IndexOutOfBoundsException(
-                    "There are " + size() + " bytes, and " + from + " to " + to + " are none of them.");
+                    "Range " + from + " to " + to + " is out of bounds for " + size() + " bytes.");
         }
         List<byte[]> part = new ArrayList<>();
         long at = from;
@@ -93,17 +96,17 @@ public final class Blocks {
         return new Blocks(Collections.unmodifiableList(part));
     }
 
-    /** The block in which a byte lies. */
+    /** The index of the block that contains an offset. */
     private int indexOf(long at) {
         int found = Arrays.binarySearch(ends, at);
         return found < 0 ? -found - 1 : found + 1;
     }
 
     /**
-     * All in one array: for what takes nothing else.
+     * Copies all bytes into one array, for APIs that accept nothing else.
      *
-     * @return a copy
-     * @throws IllegalStateException if an array cannot hold so many
+     * @return a new array
+     * @throws IllegalStateException if the size exceeds the maximum length of an array
      */
     public byte[] joined() {
         if (size() > Integer.MAX_VALUE - 8) {
@@ -120,9 +123,9 @@ public final class Blocks {
     }
 
     /**
-     * Reads all bytes; of a large snapshot that takes a while.
+     * Computes a checksum. This reads every byte, so it is slow for a large snapshot.
      *
-     * @return their CRC32C
+     * @return the CRC32C of the bytes
      */
     public long checksum() {
         CRC32C checksum = new CRC32C();
@@ -164,9 +167,12 @@ public final class Blocks {
         return "Blocks[" + size() + " bytes]";
     }
 
-    /** Mutable. Collects blocks; whoever writes more than the bound is stopped at once, before memory is. */
+    /**
+     * Collects bytes into blocks, up to a size limit. A write beyond the limit fails before it allocates memory. Not
+     * thread-safe.
+     */
     public static final class Builder {
-        /** The first block: what is small takes up little. Each other is twice as large as the one before. */
+        /** The size of the first block, so that small values use little memory. Later blocks double in size. */
         private static final int SMALLEST_BYTES = 8 << 10;
 
         private final long bytesMax;
@@ -177,28 +183,28 @@ public final class Blocks {
         private long size;
 
         /**
-         * Collects nothing yet.
+         * Creates an empty builder.
          *
-         * @param bytesMax the most that it takes
+         * @param bytesMax the maximum total size
          */
         public Builder(long bytesMax) {
             this.bytesMax = bytesMax;
         }
 
         /**
-         * How much there is.
+         * Returns the size so far.
          *
-         * @return bytes
+         * @return the number of bytes added
          */
         public long size() {
             return size;
         }
 
         /**
-         * Copies a byte.
+         * Appends a byte.
          *
-         * @param value its lowest eight bits
-         * @throws TooLargeException if that is more than the bound
+         * @param value the byte, in the lowest eight bits
+         * @throws TooLargeException if the total size exceeds the limit
          */
         public void add(int value) {
             grow(1);
@@ -207,12 +213,12 @@ public final class Blocks {
         }
 
         /**
-         * Copies bytes.
+         * Appends a copy of part of an array.
          *
-         * @param from where they are
-         * @param offset of the first
-         * @param length how many
-         * @throws TooLargeException if that is more than the bound
+         * @param from the source array
+         * @param offset the offset of the first byte
+         * @param length the number of bytes
+         * @throws TooLargeException if the total size exceeds the limit
          */
         public void add(byte[] from, int offset, int length) {
             grow(length);
@@ -228,10 +234,10 @@ public final class Blocks {
         }
 
         /**
-         * Adds blocks, without a copy.
+         * Appends blocks without copying them.
          *
-         * @param blocks what follows
-         * @throws TooLargeException if that is more than the bound
+         * @param blocks the bytes to append
+         * @throws TooLargeException if the total size exceeds the limit
          */
         public void add(Blocks blocks) {
             grow(blocks.size());
@@ -240,9 +246,9 @@ public final class Blocks {
         }
 
         /**
-         * All that was added. Nothing is added later.
+         * Returns the result. The builder must not be used afterwards.
          *
-         * @return the bytes
+         * @return all bytes that were added
          */
         public Blocks build() {
             close();
@@ -273,14 +279,14 @@ public final class Blocks {
         }
     }
 
-    /** There are more bytes than is allowed. */
+    /** Thrown when encoded bytes exceed their size limit. */
     public static final class TooLargeException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         /**
-         * Says which bound.
+         * Creates the exception.
          *
-         * @param bytesMax the most bytes that there may be
+         * @param bytesMax the limit that was exceeded
          */
         public TooLargeException(long bytesMax) {
             super("it exceeds murmuration.snapshot-bytes-max (" + bytesMax

@@ -6,39 +6,40 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Gateways say to the leader, and what is answered (§8, thesis 6.3 and 6.4). Each message names the life of the
- * Gateway; an answer to another life is dropped.
+ * Client requests from Gateways, and the responses to them (§8, thesis 6.3 and 6.4). Each message carries the id of a
+ * Gateway instance, called its life. A Gateway drops responses that are addressed to another instance.
  */
 public sealed interface ClientRpc extends Rpc {
     /**
-     * How long a session may be idle, by the steps of the log's time, before it is dropped. A constant, since it is
-     * part of the replicated rules. A Gateway renews its session long before.
+     * How long a session may be idle before it expires, measured in elapsed log time. It is a constant because all
+     * replicas must expire sessions alike. A Gateway renews its session well before this timeout.
      */
     Duration SESSION_IDLE_MAX = Duration.ofHours(1);
 
     /**
-     * The random 128-bit id that the Gateway drew when it started.
+     * The random 128-bit id that the Gateway chose when it started.
      *
-     * @return the Gateway's life
+     * @return the id of the Gateway instance
      */
     UUID life();
 
     /**
-     * Open a session for this life. To the leader's Log.
+     * Requests a session for this Gateway instance. Sent to the leader's Log.
      *
-     * @param life the Gateway's life
-     * @param batch the Gateway's count of messages that it proposes
+     * @param life the id of the Gateway instance
+     * @param batch the message's number among those that the Gateway has proposed
      */
     record Open(UUID life, long batch) implements ClientRpc {}
 
     /**
-     * Append these commands. To the leader's Log.
+     * Proposes commands. Sent to the leader's Log.
      *
-     * @param life the Gateway's life
-     * @param batch the Gateway's count of messages that it proposes: names this copy of the commands in a refusal
-     * @param session the session, as {@link Opened} told it
-     * @param lowest the session's lowest unanswered serial
-     * @param proposals the commands, serials ascending
+     * @param life the id of the Gateway instance
+     * @param batch the message's number among those that the Gateway has proposed; identifies this copy of the commands
+     *     in a refusal
+     * @param session the session number from {@link Opened}
+     * @param lowest the session's lowest unanswered sequence number
+     * @param proposals the commands, by ascending sequence number
      */
     record Propose(UUID life, long batch, long session, long lowest, List<Proposal> proposals) implements ClientRpc {
         /** Copies the list. */
@@ -50,33 +51,33 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * One command of a {@link Propose}.
      *
-     * @param serial its number within the session
-     * @param command the command as its asker encoded it
+     * @param serial its sequence number within the session
+     * @param command the command as the client encoded it
      */
     record Proposal(long serial, Encoded command) {}
 
-    /** Why a Log does not take something. */
+    /** The reason why a request is refused. */
     enum Refusal {
-        /** This node does not lead; the hint says who does, if it is known. */
+        /** This node is not the leader. The response names the leader, if it is known. */
         NOT_LEADER,
-        /** A bound is reached; try again later. */
+        /** A limit is reached; retry later. */
         OVERLOADED,
-        /** The group is being stopped on that node. */
+        /** The group is shutting down on that node. */
         CLOSED,
-        /** The leader, or a majority, does not know the type of the command: every such replica would stop there. */
+        /** The leader, or a majority, does not know the command's type. Such replicas would stop at that entry. */
         UNKNOWN_TYPE
     }
 
     /**
-     * The Log tells the fate of one copy of some proposals. From Log to Gateway.
+     * Refuses one copy of some proposals. From Log to Gateway.
      *
-     * @param life the Gateway's life
-     * @param batch the {@link Propose} or {@link Open} that is meant
-     * @param serials the serials of that message that are meant; empty for an {@link Open}
-     * @param refusal why
-     * @param leader the node that leads, if that is known
-     * @param surely true if this copy was never appended, or can never commit since another entry is committed in its
-     *     place; false if the Log lost leadership with the entry in its log: it may still commit
+     * @param life the id of the Gateway instance
+     * @param batch the number of the refused {@link Propose} or {@link Open}
+     * @param serials the sequence numbers of the refused commands; empty for an {@link Open}
+     * @param refusal the reason
+     * @param leader the leader's node, or null if it is unknown
+     * @param surely true if this copy was never appended, or can never commit because another entry is committed at its
+     *     index; false if the node lost leadership with the entry in its log, so that it may still commit
      */
     record Refused(
             UUID life,
@@ -94,15 +95,15 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * The session is open. From the leader's Machine to the Gateway.
      *
-     * @param life the Gateway's life
+     * @param life the id of the Gateway instance
      * @param session the session's number
      */
     record Opened(UUID life, long session) implements ClientRpc {}
 
     /**
-     * What became of committed commands. From the leader's Machine to the Gateway.
+     * The outcomes of committed commands. From the leader's Machine to the Gateway.
      *
-     * @param life the Gateway's life
+     * @param life the id of the Gateway instance
      * @param session the session
      * @param outcomes one for each command
      */
@@ -114,15 +115,15 @@ public sealed interface ClientRpc extends Rpc {
     }
 
     /**
-     * What became of one command.
+     * The outcome of one command.
      *
-     * @param serial the command's serial
-     * @param index the index at which the command took effect (not at which its retry was seen)
-     * @param reply what the fold said, or why it was not asked
+     * @param serial the command's sequence number
+     * @param index the index at which the command took effect, not that of a retry
+     * @param reply the fold's reply, or the reason why the command was not applied
      */
     record Outcome(long serial, long index, Reply reply) {}
 
-    /** What the Machine answers to a command. */
+    /** The Machine's response to a command. */
     sealed interface Reply {
         /**
          * The fold replied.
@@ -132,104 +133,107 @@ public sealed interface ClientRpc extends Rpc {
         record Replied(Encoded value) implements Reply {}
 
         /**
-         * The fold said no ({@code Applied.rejected}).
+         * The fold rejected the command ({@code Applied.rejected}).
          *
-         * @param reason the fold's words
+         * @param reason the reason that the fold gave
          */
         record Declined(String reason) implements Reply {}
 
         /**
          * The command took effect, but its reply cannot be encoded.
          *
-         * @param why what the serializer said
+         * @param why the reason
          */
         record Unencodable(String why) implements Reply {}
 
         /** The session is unknown (expired): this copy was not applied; an earlier copy may have been. */
         record SessionUnknown() implements Reply {}
 
-        /** The serial lies below the session's lowest: not applied now; an earlier copy may have been. */
+        /**
+         * The sequence number is below the session's lowest: this copy was not applied; an earlier copy may have been.
+         */
         record Forgotten() implements Reply {}
     }
 
     /**
-     * Which index must be applied to read linearizably (thesis 6.4)? To the leader's Log. Writes nothing to the log.
+     * Requests the index that must be applied before a linearizable read (thesis 6.4). Sent to the leader's Log. Writes
+     * nothing to the log.
      *
-     * @param life the Gateway's life
-     * @param id the Gateway's number for all reads that wait for this answer
+     * @param life the id of the Gateway instance
+     * @param id the Gateway's number for the batch of reads that wait for the response
      */
     record ReadIndex(UUID life, long id) implements ClientRpc {}
 
     /**
-     * A majority has confirmed, in a round that started after the read came, that the leader still leads. From the
-     * leader's Election to the Gateway.
+     * Returns the read index, after a majority has confirmed the leader in a heartbeat round that started after the
+     * request arrived. From the leader's Election to the Gateway.
      *
-     * @param life the Gateway's life
-     * @param id the reads that were asked for
-     * @param index apply up to here, then read
+     * @param life the id of the Gateway instance
+     * @param id the id of the {@link ReadIndex} request
+     * @param index the index that must be applied before reading
      */
     record ReadReady(UUID life, long id, long index) implements ClientRpc {}
 
     /**
      * This node cannot serve the read. From Log or Election to the Gateway.
      *
-     * @param life the Gateway's life
-     * @param id the reads that were asked for
-     * @param refusal why
-     * @param leader the node that leads, if that is known
+     * @param life the id of the Gateway instance
+     * @param id the id of the {@link ReadIndex} request
+     * @param refusal the reason
+     * @param leader the leader's node, or null if it is unknown
      */
     record ReadRefused(
             UUID life, long id, Refusal refusal, @Nullable String leader) implements ClientRpc {}
 
     /**
-     * A node without a replica asks a question. To a replica's Gateway, which reads on its own node. It has no effect,
-     * so it may be asked again, and elsewhere.
+     * A query from a node without a replica. Sent to the Gateway of a replica, which reads on its own node. A query has
+     * no side effects, so it may be retried on any node.
      *
-     * @param life the asking Gateway's life
-     * @param id its number for this query, the same in each copy
+     * @param life the id of the requesting Gateway instance
+     * @param id the Gateway's number for this query, the same in each retry
      * @param query a typed query record
-     * @param patienceMillis how long the asker still waits
+     * @param patienceMillis the time left until the client's deadline
      */
     record Query(UUID life, long id, Encoded query, long patienceMillis) implements ClientRpc {}
 
     /**
-     * The answer to a {@link Query}. From Gateway to Gateway.
+     * The response to a {@link Query}. From Gateway to Gateway.
      *
-     * @param life the asking Gateway's life
-     * @param id its number
-     * @param index what was read reflects the log up to here; 0 if nothing was read
-     * @param reply the reply; {@code Declined} if the query cannot be answered, by this node or any other;
-     *     {@code Unencodable} if its reply cannot be sent
+     * @param life the id of the requesting Gateway instance
+     * @param id the query's number
+     * @param index the last index that the state included; 0 if nothing was read
+     * @param reply the reply; {@code Declined} if no node can answer the query; {@code Unencodable} if the reply cannot
+     *     be sent
      */
     record Answer(UUID life, long id, long index, Reply reply) implements ClientRpc {}
 
     /**
-     * This node does not answer the {@link Query} now; another one may. From Gateway to Gateway.
+     * This node cannot answer the {@link Query} now, but another node may. From Gateway to Gateway.
      *
-     * @param life the asking Gateway's life
-     * @param id its number
-     * @param refusal {@code OVERLOADED} if a bound is reached, else {@code CLOSED}
-     * @param why what is the matter there, as a sentence
+     * @param life the id of the requesting Gateway instance
+     * @param id the query's number
+     * @param refusal {@code OVERLOADED} if a limit is reached, otherwise {@code CLOSED}
+     * @param why the problem on that node, as a sentence
      */
     record QueryRefused(UUID life, long id, Refusal refusal, String why) implements ClientRpc {}
 
     /**
-     * Where a node without a replica is to be answered. From its ClientActor to Gateways, again and again: a member may
-     * have been started anew, in another cluster than the one that the client has joined.
+     * Announces the address of a node without a replica. Its ClientActor sends this to Gateways periodically, because a
+     * member may have restarted in a different cluster from the one that the client joined.
      *
-     * @param life random, drawn by the sender
-     * @param address its {@code host:port}
+     * @param life a random id chosen by the sender
+     * @param address the sender's {@code host:port}
      */
     record IsAt(UUID life, String address) implements ClientRpc {}
 
     /**
-     * An operator's order. To the leader's Log; repeated until it is settled.
+     * An admin request. Sent to the leader's Log, and repeated until it is settled.
      *
-     * @param life the Gateway's life
-     * @param id the Gateway's number for this order, the same each time that it is said
-     * @param order what is to be
-     * @param patienceMillis how long the operator still waits
-     * @param ticket what the leader has given for it, or null if it is not known to have seen it
+     * @param life the id of the Gateway instance
+     * @param id the Gateway's number for this request, the same in each retry
+     * @param order the desired result
+     * @param patienceMillis the time left until the operator's deadline
+     * @param ticket the ticket that the leader issued for the request, or null if none was received
      */
     record Control(
             UUID life,
@@ -238,9 +242,9 @@ public sealed interface ClientRpc extends Rpc {
             long patienceMillis,
             @Nullable Ticket ticket) implements ClientRpc {
         /**
-         * Which order this is.
+         * Identifies the admin request.
          *
-         * @return the same for all copies
+         * @return an id that is the same in each retry
          */
         public OrderId which() {
             return new OrderId(life, id);
@@ -248,12 +252,13 @@ public sealed interface ClientRpc extends Rpc {
     }
 
     /**
-     * What becomes of an order. From a Log to the Gateway.
+     * The response to an admin request. From a Log to the Gateway.
      *
-     * @param life the Gateway's life
-     * @param id the Gateway's number for the order
-     * @param ruling what the leader says, or that this node does not lead
-     * @param term the term that it leads, or 0: a ruling is only good if the order was last confirmed in that term
+     * @param life the id of the Gateway instance
+     * @param id the Gateway's number for the request
+     * @param ruling the leader's result, or that this node is not the leader
+     * @param term the term that the sender leads, or 0; a result is valid only if the request was last confirmed in
+     *     that term
      */
     record Ruled(UUID life, long id, Ruling ruling, long term) implements ClientRpc {}
 }

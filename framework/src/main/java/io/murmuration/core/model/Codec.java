@@ -3,7 +3,7 @@ package io.murmuration.core.model;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Turns users' values into bytes and back. Thread-safe. */
+/** Encodes and decodes an application's commands, replies and states. Thread-safe. */
 public interface Codec {
 
     /** Separates a type from one of its parts in {@link #typeParts}. */
@@ -12,8 +12,8 @@ public interface Codec {
      * Encodes a value.
      *
      * @param value a command, a reply or a state
-     * @return its bytes, with what is needed to decode them
-     * @throws CodecException if no serializer takes it, or it would be decoded as a different value
+     * @return its bytes, with the serializer id and manifest needed to decode them
+     * @throws CodecException if no serializer accepts the value, or it would be decoded as a different value
      */
     Encoded encode(Object value);
 
@@ -22,7 +22,7 @@ public interface Codec {
      *
      * @param value a reply
      * @return a value that behaves the same and shares nothing mutable with it
-     * @throws CodecException as {@link #encode} does
+     * @throws CodecException if the value cannot be encoded or decoded
      */
     default Object copy(Object value) {
         return decode(encode(value));
@@ -32,8 +32,8 @@ public interface Codec {
      * Encodes a command at the lowest feature level that preserves it.
      *
      * @param value a command
-     * @return its encodings, which are known to be decodable here
-     * @throws CodecException if no serializer takes it, or it would be decoded as a different value
+     * @return its encodings, which this node has verified that it can decode
+     * @throws CodecException if no serializer accepts the value, or it would be decoded as a different value
      */
     default Encodings encodeForLog(Object value) {
         Encoded encoded = encode(value);
@@ -44,17 +44,17 @@ public interface Codec {
     /**
      * Converts a reply for a snapshot of a group that has activated no feature level.
      *
-     * @param reply what {@link #encode} returned, on any node
-     * @return an encoding that needs no level, or null if there is none that preserves contents and order
+     * @param reply the result of {@link #encode}, on any node
+     * @return an encoding that needs no feature level, or null if no such encoding preserves contents and order
      */
     default @Nullable Encoded atBaseLevel(Encoded reply) {
         return reply;
     }
 
     /**
-     * The feature level that must be active before a command is logged.
+     * Returns the feature level that must be active before a command is logged.
      *
-     * @param command what {@link #encodeForLog} returned, on any node
+     * @param command an encoding from {@link #encodeForLog}, on any node
      * @return a {@link FeatureLevel}
      */
     default int featureLevel(Encoded command) {
@@ -64,16 +64,17 @@ public interface Codec {
     /**
      * Decodes a value.
      *
-     * @param encoded what {@link #encode} returned, on any node
-     * @return an equal value
-     * @throws CodecException if the class is unknown here, or the bytes do not fit
+     * @param encoded the result of {@link #encode}, on any node
+     * @return a value equal to the one that was encoded
+     * @throws CodecException if the class is unknown on this node, or the bytes do not match it
      */
     Object decode(Encoded encoded);
 
     /**
-     * Makes sure that a command can be decoded, before it is logged: every replica would stop at one that cannot.
+     * Checks that a command can be decoded. This is called before the command is logged, because every replica would
+     * stop at a committed command that it cannot decode.
      *
-     * @param command what {@link #encode} returned
+     * @param command the result of {@link #encode}
      * @throws CodecException if it cannot be decoded
      */
     default void requireDecodable(Encoded command) {
@@ -81,72 +82,74 @@ public interface Codec {
     }
 
     /**
-     * Whether this version knows the type of a command. Cheap: nothing is decoded.
+     * Returns whether this version of the application knows a command's type. The check is cheap, because it decodes
+     * nothing.
      *
-     * @param command what {@link #encode} returned, on any node
-     * @return false if it surely cannot be decoded here
+     * @param command the result of {@link #encode}, on any node
+     * @return false if the command definitely cannot be decoded on this node
      */
     default boolean knows(Encoded command) {
         return true;
     }
 
     /**
-     * The types that {@link #knows} goes by, to be compared with those of other versions.
+     * Returns the types that {@link #knows} checks against, for comparison with other versions of the application.
      *
-     * @return manifests; none of types that have a serializer of their own
+     * @return their manifests, excluding types that have their own serializer
      */
     default Set<String> types() {
         return Set.of();
     }
 
     /**
-     * The parts of this version's commands that another version may lack: enum constants, members of sealed types and
-     * record components, as {@code Type#part}. Each type whose parts are listed also appears as {@code Type#}.
+     * Returns the parts of this version's commands that another version may lack: enum constants, members of sealed
+     * types and record components, as {@code Type#part}. Each type whose parts are listed also appears as
+     * {@code Type#}.
      *
-     * @return the names
+     * @return the names of the parts
      */
     default Set<String> typeParts() {
         return Set.of();
     }
 
     /**
-     * What a member must know to decode a command.
+     * Returns the types and parts that a member must know to decode a command.
      *
-     * @param command a command that can be decoded here
-     * @return the names that it uses, of {@link #types} and {@link #typeParts}
+     * @param command a command that this node can decode
+     * @return the names from {@link #types} and {@link #typeParts} that the command uses
      */
     default Set<String> partsOf(Encoded command) {
         return Set.of(command.manifest());
     }
 
     /**
-     * Whether nothing reachable from a value can be modified. Safe to call while another thread modifies the value.
+     * Returns whether a value is deeply immutable. Safe to call while another thread modifies the value.
      *
      * @param value a state
-     * @return false if in doubt
+     * @return true if nothing reachable from the value can be modified; false if in doubt
      */
     default boolean isImmutable(Object value) {
         return true;
     }
 
     /**
-     * Whether a reply can be handed to another thread as it is: neither its caller nor a later fold can change it.
+     * Returns whether a reply can be passed to another thread without copying it.
      *
-     * @param reply what a query has returned
-     * @return false if in doubt
+     * @param reply the result of a query
+     * @return true if neither the caller nor a later fold can modify it; false if in doubt
      */
     default boolean isShareable(Object reply) {
         return true;
     }
 
     /**
-     * Encodes a state, decodes it, and compares the result with the state.
+     * Encodes a state, decodes it, and compares the result with the original.
      *
-     * @param state a state that no thread modifies meanwhile
-     * @param bytesMax the most bytes that it may have
-     * @param featureLevel the active level, which limits the encodings
-     * @return its bytes and the result of the comparison
-     * @throws CodecException if it cannot be encoded or decoded, or has more bytes
+     * @param state a state that no thread modifies during the call
+     * @param bytesMax the maximum size of the encoded state
+     * @param featureLevel the active feature level, which limits the choice of encodings
+     * @return the encoded state and the result of the comparison
+     * @throws CodecException if the state cannot be encoded or decoded, or exceeds {@code bytesMax}
      */
     default Verification<EncodedState> encodeAndVerifyState(Object state, long bytesMax, int featureLevel) {
         return new Verification<>(encodeState(state, bytesMax), null);
@@ -156,9 +159,9 @@ public interface Codec {
      * Encodes a state, which may be large.
      *
      * @param state a state
-     * @param bytesMax the most bytes that it may have
-     * @return its bytes, with what is needed to decode them
-     * @throws CodecException if no serializer takes it, or it has more bytes
+     * @param bytesMax the maximum size of the encoded state
+     * @return its bytes, with the serializer id and manifest needed to decode them
+     * @throws CodecException if no serializer accepts the state, or it exceeds {@code bytesMax}
      */
     default EncodedState encodeState(Object state, long bytesMax) {
         Encoded whole = encode(state);
@@ -168,9 +171,9 @@ public interface Codec {
     /**
      * Decodes a state.
      *
-     * @param encoded what {@link #encodeState} returned, on any node
-     * @return an equal state
-     * @throws CodecException if the class is unknown here, or the bytes do not fit
+     * @param encoded the result of {@link #encodeState}, on any node
+     * @return a state equal to the one that was encoded
+     * @throws CodecException if the class is unknown on this node, or the bytes do not match it
      */
     default Object decodeState(EncodedState encoded) {
         return decode(new Encoded(
@@ -178,30 +181,31 @@ public interface Codec {
     }
 
     /**
-     * The bytes by which a value is compared between nodes: equal values give equal bytes, in whatever order their maps
-     * and sets iterate. They are never decoded.
+     * Returns the canonical form of a value, which nodes hash to detect divergence. Equal values have equal canonical
+     * bytes, regardless of the iteration order of their maps and sets. These bytes are never decoded.
      *
-     * @param value what was encoded
-     * @param encoded what {@link #encode} returned for it
-     * @return the encoded bytes themselves, unless maps or sets could make a difference; not to be written to
-     * @throws CodecException if the value cannot be brought into that form
+     * @param value the value that was encoded
+     * @param encoded the result of {@link #encode} for it
+     * @return the canonical bytes, which must not be modified; the encoded bytes themselves unless maps or sets could
+     *     affect them
+     * @throws CodecException if the value cannot be converted to canonical form
      */
     default byte[] canonical(Object value, Encoded encoded) {
         return encoded.bytes();
     }
 
     /**
-     * Stands for how this version encodes replies: equal on two nodes whose equal replies have equal {@link #canonical}
-     * bytes, and different where a new version of the application encodes them otherwise. Nodes of different shapes are
-     * not compared.
+     * Returns a fingerprint of how this version of the application encodes replies. Two nodes have the same shape if
+     * equal replies have equal {@link #canonical} bytes on both. A version that encodes replies differently has a
+     * different shape. Divergence detection compares only nodes of the same shape.
      *
-     * @return any number but 0; 1 unless something is known
+     * @return any number except 0; 1 by default
      */
     default long replyShape() {
         return 1;
     }
 
-    /** A value could not be encoded or decoded. */
+    /** Thrown when a value cannot be encoded or decoded. */
     final class CodecException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -209,20 +213,20 @@ public interface Codec {
         private final transient @Nullable Encoded refused;
 
         /**
-         * Says which class and why.
+         * Creates the exception.
          *
-         * @param message a full sentence with the way out
-         * @param cause what the serializer threw, or null if none was asked
+         * @param message the class, the problem and its remedy, in full sentences
+         * @param cause the serializer's exception, or null if no serializer was called
          */
         public CodecException(String message, @Nullable Throwable cause) {
             this(message, cause, "", null);
         }
 
         /**
-         * For a value that could be encoded, but would be decoded as a different one.
+         * Creates the exception for a value that can be encoded, but would be decoded as a different value.
          *
-         * @param message a full sentence with the way out
-         * @param cause what the serializer threw, or null if none was asked
+         * @param message the problem and its remedy, in full sentences
+         * @param cause the serializer's exception, or null if no serializer was called
          * @param path see {@link #path}
          * @param refused see {@link #refused}
          */

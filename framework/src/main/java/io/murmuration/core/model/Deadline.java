@@ -1,6 +1,9 @@
 package io.murmuration.core.model;
 
-/** Moments of the monotonic clock, compared by difference as {@link System#nanoTime} asks. */
+/**
+ * Deadline arithmetic on the monotonic clock. Times are compared by their difference, as {@link System#nanoTime}
+ * requires.
+ */
 public final class Deadline {
     /** No deadline at all. */
     public static final long NEVER = Long.MAX_VALUE;
@@ -8,9 +11,9 @@ public final class Deadline {
     private Deadline() {}
 
     /**
-     * {@return whether a moment has come}
+     * {@return whether a deadline has been reached}
      *
-     * @param at the moment, or {@link #NEVER}
+     * @param at the deadline, or {@link #NEVER}
      * @param now the monotonic clock
      */
     public static boolean due(long at, long now) {
@@ -18,10 +21,10 @@ public final class Deadline {
     }
 
     /**
-     * {@return the moment that comes first}
+     * {@return the earlier of two deadlines}
      *
-     * @param one a moment, or {@link #NEVER}
-     * @param other a moment, or {@link #NEVER}
+     * @param one a deadline, or {@link #NEVER}
+     * @param other a deadline, or {@link #NEVER}
      */
     public static long earlier(long one, long other) {
         if (one == NEVER) {
@@ -34,10 +37,10 @@ public final class Deadline {
     }
 
     /**
-     * {@return a moment that does not happen to look like {@link #NEVER}}
+     * {@return the deadline after a delay, adjusted so that it never equals {@link #NEVER}}
      *
      * @param now the monotonic clock
-     * @param nanos how much later
+     * @param nanos the delay
      */
     public static long after(long now, long nanos) {
         long at = now + nanos;

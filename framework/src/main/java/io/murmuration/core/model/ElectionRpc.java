@@ -1,6 +1,6 @@
 package io.murmuration.core.model;
 
-/** What Elections say to each other. */
+/** Messages between the Elections of a group's replicas. */
 public sealed interface ElectionRpc extends Rpc {
     /**
      * The term in which the message was sent. For a {@link PreVote} it is a proposal and never adopted.
@@ -10,82 +10,83 @@ public sealed interface ElectionRpc extends Rpc {
     long term();
 
     /**
-     * Would you vote for me? (thesis 9.6) Changes nothing on either side.
+     * Asks whether the receiver would vote for the sender (thesis 9.6). Changes no state on either side.
      *
-     * @param term the term that the asker would campaign in: its own plus one
-     * @param last the last entry of the asker's log
+     * @param term the term in which the sender would campaign: its current term plus one
+     * @param last the last entry of the sender's log
      */
     record PreVote(long term, EntryId last) implements ElectionRpc {}
 
     /**
-     * The answer to a {@link PreVote}.
+     * The response to a {@link PreVote}.
      *
-     * @param term the replier's real term, which the asker adopts if it is higher
-     * @param proposed the term that was asked about
-     * @param granted whether the replier would vote so
+     * @param term the responder's current term, which the requester adopts if it is higher
+     * @param proposed the term that the request proposed
+     * @param granted whether the responder would grant its vote
      */
     record PreVoteReply(long term, long proposed, boolean granted) implements ElectionRpc {}
 
     /**
-     * The candidate's request (§5.2).
+     * A candidate's request for a vote (§5.2).
      *
      * @param term the candidate's term
      * @param last the last entry of its log (§5.4.1)
-     * @param transfer whether the leader itself asked for this campaign, so that stickiness does not refuse it (thesis
+     * @param transfer whether the campaign is part of a leadership transfer, which overrides leader stickiness (thesis
      *     3.10)
      */
     record RequestVote(long term, EntryId last, boolean transfer) implements ElectionRpc {}
 
     /**
-     * The answer to a {@link RequestVote}. A granted vote left only after it was durable.
+     * The response to a {@link RequestVote}. A granted vote is sent only after it is durable.
      *
-     * @param term the replier's term
-     * @param granted whether the candidate has its vote of that term
+     * @param term the responder's term
+     * @param granted whether the responder voted for the candidate in that term
      */
     record VoteReply(long term, boolean granted) implements ElectionRpc {}
 
     /**
-     * The leader is there (§5.2). Carries no commit index: nothing but AppendEntries does.
+     * The leader's heartbeat (§5.2). It carries no commit index; only AppendEntries does.
      *
      * @param term the leader's term
-     * @param round the leader's count of heartbeat rounds in this term
-     * @param doze whether nothing goes on in the group, so that the leader would speak seldom from now on: its node
-     *     speaks for it
+     * @param round the number of the heartbeat round within this term
+     * @param doze whether the group is idle and the leader wants to become quiescent: it then sends heartbeats rarely,
+     *     and its node's liveness messages replace them
      */
     record Heartbeat(long term, long round, boolean doze) implements ElectionRpc {
-        /** Of a group that is awake. */
+        /** A heartbeat of a group that is not quiescent. */
         public Heartbeat(long term, long round) {
             this(term, round, false);
         }
     }
 
     /**
-     * The answer to a {@link Heartbeat}, also to one of a lower term.
+     * The response to a {@link Heartbeat}, even to one of a lower term.
      *
-     * @param term the replier's term
-     * @param round the round that is answered
-     * @param last the end of the replier's log
-     * @param applied the index up to which it has applied
-     * @param healthy whether it may be chosen to lead: its own Log, disk and Machine get on, and it is not being
-     *     stopped
-     * @param priority who of two healthy voters should rather lead ({@code murmuration.priority})
-     * @param dozes whether the replier dozes: as long as the leader's node is heard it takes the leader for heard
+     * @param term the responder's term
+     * @param round the round being answered
+     * @param last the end of the responder's log
+     * @param applied the responder's last applied index
+     * @param healthy whether the responder may be chosen as leader: its Log, disk and Machine make progress, and it is
+     *     not shutting down
+     * @param priority the responder's preference for leadership among healthy voters ({@code murmuration.priority})
+     * @param dozes whether the responder is quiescent, and so treats messages from the leader's node as heartbeats
      */
     record HeartbeatReply(
             long term, long round, EntryId last, long applied, boolean healthy, int priority, boolean dozes)
             implements ElectionRpc {
-        /** Of a replier that is awake. */
+        /** A response from a replica that is not quiescent. */
         public HeartbeatReply(long term, long round, EntryId last, long applied, boolean healthy, int priority) {
             this(term, round, last, applied, healthy, priority, false);
         }
     }
 
     /**
-     * The leader hands over: campaign at once (thesis 3.10). Obeyed only by a voter whose term is exactly this one, and
-     * which had that leader's round less than T ago: one that comes late would cost an election.
+     * Tells the target of a leadership transfer to start an election at once (thesis 3.10). A voter obeys only if it is
+     * in exactly this term and received that heartbeat round less than T ago, because a delayed message would cause a
+     * needless election.
      *
      * @param term the leader's term
-     * @param round the latest round that the leader knows this voter to have answered
+     * @param round the latest round that the leader knows this voter has answered
      */
     record CampaignNow(long term, long round) implements ElectionRpc {}
 }

@@ -4,28 +4,29 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * A user's value in the form in which it travels, is logged and is kept: encoded once by the asker, decoded where it is
- * folded. Equal by contents. The bytes belong to this value from its construction on: nobody writes to them.
+ * An application value in the encoded form in which it is sent, logged and stored. A command is encoded once by the
+ * client and decoded by each replica that applies it. Two instances are equal if their contents are equal. This record
+ * takes ownership of the array, which must not be modified afterwards.
  *
- * @param serializer the identifier of the Pekko serializer that made the bytes
- * @param manifest what that serializer needs to know of the type
- * @param bytes the bytes; not copied
+ * @param serializer the identifier of the Pekko serializer that produced the bytes
+ * @param manifest the type hint that the serializer needs to decode them
+ * @param bytes the encoded value; not copied
  */
-@SuppressWarnings("ArrayRecordComponent") // equal by contents, below
+@SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the contents
 public record Encoded(int serializer, String manifest, byte[] bytes) {
-    /** What an encoded value costs in memory and on disk beyond its bytes, roughly. */
+    /** The approximate cost of an encoded value in memory and on disk, in addition to its bytes. */
     private static final int OVERHEAD = 16;
 
-    /** Takes the bytes over without a copy. */
+    /** Takes ownership of the bytes without copying them. */
     public Encoded {
         Objects.requireNonNull(manifest);
         Objects.requireNonNull(bytes);
     }
 
     /**
-     * The size that bounds are counted in.
+     * The approximate size, as counted against memory and message limits.
      *
-     * @return bytes
+     * @return the size in bytes
      */
     public int size() {
         return OVERHEAD + manifest.length() + bytes.length;

@@ -3,14 +3,15 @@ package io.murmuration.core.model;
 import java.util.Objects;
 
 /**
- * A user's state in the form in which it is stored and sent: as {@link Encoded}, but of any size.
+ * An application state in the encoded form in which it is stored and sent. Unlike {@link Encoded}, it is not limited to
+ * one array.
  *
- * @param serializer the identifier of the Pekko serializer that made the bytes
- * @param manifest what that serializer needs to know of the type
- * @param bytes the bytes
+ * @param serializer the identifier of the Pekko serializer that produced the bytes
+ * @param manifest the type hint that the serializer needs to decode them
+ * @param bytes the encoded state
  */
 public record EncodedState(int serializer, String manifest, Blocks bytes) {
-    /** Checks that nothing is missing. */
+    /** Rejects null components. */
     public EncodedState {
         Objects.requireNonNull(manifest);
         Objects.requireNonNull(bytes);

@@ -3,20 +3,20 @@ package io.murmuration.core.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encodings of a command.
+ * The alternative encodings of a command. The group's feature level determines which one is logged.
  *
- * @param exact preserves the value; may need a feature level
- * @param base needs no feature level and preserves contents and order, but perhaps not the class of a collection; null
- *     if there is no such encoding
- * @param whyNoBase why {@code base} is null, with the path of the field; else empty
+ * @param exact the encoding that preserves the value exactly; it may need a feature level
+ * @param base an encoding that needs no feature level and preserves contents and order, but possibly not the class of a
+ *     collection; null if there is none
+ * @param whyNoBase the reason why {@code base} is null, with the path of the field; otherwise empty
  */
 public record Encodings(Encoded exact, @Nullable Encoded base, String whyNoBase) {
 
     /**
-     * A value whose exact encoding needs no feature level.
+     * Creates the encodings of a value whose exact encoding needs no feature level.
      *
      * @param exact the encoding
-     * @return it in both roles
+     * @return encodings that use it as both the exact and the base encoding
      */
     public static Encodings of(Encoded exact) {
         return new Encodings(exact, exact, "");

@@ -7,12 +7,12 @@ import java.util.Objects;
  * One entry of the log (§5.3).
  *
  * @param id its index and term
- * @param timeMillis the leader's clock when it made the entry, milliseconds since 1970; may jump between leaders, the
- *     Machine makes it monotonic
- * @param payload what it is about
+ * @param timeMillis the leader's wall clock when it created the entry, in milliseconds since 1970; may jump between
+ *     leaders, so the Machine makes it monotonic
+ * @param payload its contents
  */
 public record Entry(EntryId id, long timeMillis, Payload payload) {
-    /** Checks that nothing is missing. */
+    /** Rejects null components. */
     public Entry {
         Objects.requireNonNull(id);
         Objects.requireNonNull(payload);
@@ -30,16 +30,16 @@ public record Entry(EntryId id, long timeMillis, Payload payload) {
     /**
      * The entry's term.
      *
-     * @return the term of the leader that made it
+     * @return the term of the leader that created it
      */
     public long term() {
         return id.term();
     }
 
     /**
-     * The size that bounds are counted in.
+     * The approximate size, as counted against memory and message limits.
      *
-     * @return bytes
+     * @return the size in bytes
      */
     public int size() {
         return 32 + payload.size();
@@ -49,7 +49,7 @@ public record Entry(EntryId id, long timeMillis, Payload payload) {
      * The size of several entries.
      *
      * @param entries some entries
-     * @return bytes
+     * @return the size in bytes
      */
     public static long size(List<Entry> entries) {
         long size = 0;

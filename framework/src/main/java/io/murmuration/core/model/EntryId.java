@@ -1,20 +1,20 @@
 package io.murmuration.core.model;
 
 /**
- * The position of an entry: its index in the log and the term in which its leader made it (§5.3). Two logs that hold
- * the same id hold the same entry (log matching, figure 3).
+ * Identifies an entry by its log index and the term in which it was created (§5.3). Two logs that hold the same id hold
+ * the same entry (log matching, figure 3).
  *
- * @param index the position in the log, counted from 1; 0 is the place before the first entry
- * @param term the term of the leader that made the entry; 0 only at index 0
+ * @param index the position in the log, counted from 1; 0 is the position before the first entry
+ * @param term the term of the leader that created the entry; 0 only at index 0
  */
 public record EntryId(long index, long term) {
-    /** The place before the first entry. */
+    /** The position before the first entry. */
     public static final EntryId NONE = new EntryId(0, 0);
 
     /** Checks that neither part is negative. */
     public EntryId {
         if (index < 0 || term < 0) {
-            throw new IllegalArgumentException("An entry id has no negative part, but this is " + index + "/" + term);
+            throw new IllegalArgumentException("Index and term must not be negative: " + index + "/" + term);
         }
     }
 
@@ -31,7 +31,7 @@ public record EntryId(long index, long term) {
     }
 
     /**
-     * Index and term as logs show them.
+     * Formats the id for log messages.
      *
      * @return for example {@code 17@3}: index 17 of term 3
      */

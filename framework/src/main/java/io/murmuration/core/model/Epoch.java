@@ -1,8 +1,8 @@
 package io.murmuration.core.model;
 
 /**
- * One leadership. Raft assumes that a term has one leader, which fails once a node is restored from a copy and votes
- * again. The nonce tells two leaderships of one term apart.
+ * Identifies one leadership. Raft assumes that a term has one leader, which no longer holds once a node is restored
+ * from a backup and votes again. The nonce distinguishes two leaderships of the same term.
  *
  * @param term the term
  * @param nonce chosen by the leader when it was elected; never {@link #NO_NONCE}
@@ -22,7 +22,8 @@ public record Epoch(long term, long nonce, EntryId previous) {
     }
 
     /**
-     * A leadership that begins now. A node and a restored copy of it differ at least in their clocks.
+     * Creates the epoch of a newly elected leader. The nonce includes the clocks, because a node and a restored copy of
+     * it may differ in nothing else.
      *
      * @param leader the leader
      * @param term its term

@@ -1,6 +1,9 @@
 package io.murmuration.core.model;
 
-/** Raft's guarantees do not hold between this replica and another, as happens after a node is restored from a copy. */
+/**
+ * Thrown when Raft's guarantees do not hold between this replica and another, for example after a node was restored
+ * from a backup.
+ */
 public final class ForkDetected extends InvariantViolation {
 
     private static final long serialVersionUID = 1L;
@@ -8,10 +11,10 @@ public final class ForkDetected extends InvariantViolation {
     private final long from;
 
     /**
-     * States the evidence.
+     * Creates the exception.
      *
      * @param from the first index that is known to differ, or {@link Halt.Fork#UNKNOWN}
-     * @param evidence a sentence
+     * @param evidence how the fork was detected, as a sentence
      */
     public ForkDetected(long from, String evidence) {
         super(evidence);

@@ -2,43 +2,46 @@ package io.murmuration.core.model;
 
 import java.util.UUID;
 
-/** How a group comes to exist, once: what GroupActors of one group's name say to each other. */
+/**
+ * Messages between the GroupActors of one group name. They bootstrap the group exactly once, admit new nodes, and
+ * report forks and deletion.
+ */
 public sealed interface FoundingRpc extends Rpc {
-    /** Have you ever taken part in this group? */
+    /** Asks whether the receiver has ever taken part in this group. */
     record AreYouEmpty() implements FoundingRpc {}
 
     /**
-     * I have not, and this is who I am: the incarnation is durable.
+     * Replies that the sender has never taken part in the group. Its incarnation is already durable.
      *
-     * @param incarnation the incarnation that the replier has prepared
+     * @param incarnation the incarnation that the sender has prepared
      */
     record Empty(UUID incarnation) implements FoundingRpc {}
 
     /**
-     * I have: the group exists.
+     * Replies that the group exists and that the sender has taken part in it.
      *
-     * @param group its id
-     * @param members the members in force as the replier knows them
-     * @param founded the members at index 0
+     * @param group the group's id
+     * @param members the current configuration, as far as the sender knows
+     * @param founded the initial members, at index 0
      */
     record Knows(UUID group, Members members, Members founded) implements FoundingRpc {}
 
     /**
-     * The group exists from now on. Written by the receiver iff it names the incarnation that the receiver has
-     * prepared; repeated until the receiver {@link Knows}.
+     * Bootstraps the group. The receiver stores it only if it names the incarnation that the receiver has prepared.
+     * Repeated until the receiver replies with {@link Knows}.
      *
      * @param group the group's id
-     * @param members the founders with their incarnations
+     * @param members the initial members with their incarnations
      */
     record Found(UUID group, Members members) implements FoundingRpc {}
 
     /**
-     * The group has taken a node in, as a learner first. Obeyed by a node that has prepared exactly this incarnation
-     * and belongs to no group; entries or a snapshot bring it the rest.
+     * Tells a node that it has been added to the group, initially as a learner. The node accepts only if it has
+     * prepared exactly this incarnation and belongs to no group. It then catches up from entries or a snapshot.
      *
      * @param group the group's id
-     * @param founded the members at index 0
-     * @param you the receiver in this life of its disk
+     * @param founded the initial members, at index 0
+     * @param you the receiver's name and incarnation
      */
     record Invited(UUID group, Members founded, Peer you) implements FoundingRpc {}
 
@@ -53,9 +56,9 @@ public sealed interface FoundingRpc extends Rpc {
     record Leads(UUID group, Members members, EntryId commit, Lineage lineage) implements FoundingRpc {}
 
     /**
-     * The sender has halted because the log has forked. Repeated to all members for as long as that lasts.
+     * The sender has halted because the log has forked. Repeated to all members while it remains halted.
      *
-     * @param fork what was found
+     * @param fork the detected fork
      * @param last the last entry of the sender's log
      * @param branch the nonce of the leadership that wrote its entry at the fork, or {@link Epoch#NO_NONCE}
      */

@@ -2,22 +2,25 @@ package io.murmuration.core.model;
 
 import java.util.UUID;
 
-/** Why a replica keeps its data and serves nothing, also after a restart, until an operator decides. */
+/**
+ * The reason why a replica is halted. A halted replica keeps its data but serves nothing, even after a restart, until
+ * an operator intervenes.
+ */
 public sealed interface Halt {
 
     /**
      * Members hold different entries at the same indices, and both may have been acknowledged.
      *
      * @param from the first index at which they are known to differ, or {@link #UNKNOWN}
-     * @param evidence how that was found, as a sentence
+     * @param evidence how the fork was detected, as a sentence
      */
     record Fork(long from, String evidence) implements Halt {
-        /** The finder does not know the log. */
+        /** The component that detected the fork does not know the log, and so cannot give an index. */
         public static final long UNKNOWN = 0;
     }
 
     /**
-     * This group was bootstrapped by mistake, while another one of its name already had its nodes as members.
+     * This group was bootstrapped by mistake: its nodes were already members of another group with the same name.
      *
      * @param original the id of the other group
      * @param members the other group's members

@@ -3,39 +3,40 @@ package io.murmuration.core.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Election and Log of a leading replica say to each other while leadership is handed over (thesis 3.10). Election
- * knows who is heard and well, Log who holds how much of the log; neither knows the other's part.
+ * Messages between a leader's Election and Log during a leadership transfer (thesis 3.10). Only Election knows which
+ * voters are reachable and healthy, and only Log knows how much of the log each one holds.
  */
 public sealed interface HandOverStep {
     /**
-     * Log asks: who is to take over? Election answers {@link Chosen} or {@link Nobody}.
+     * From Log: asks Election to choose the target. Election replies with {@link Chosen} or {@link Nobody}.
      *
-     * @param to the name of a voter, or null for the best suited
+     * @param to the name of a voter, or null for the most suitable one
      */
     record Wanted(@Nullable String to) implements HandOverStep {}
 
     /**
-     * Election says: bring this voter's log level with the own one, holding back proposals. Log answers {@link Level}
-     * or {@link GivenUp}.
+     * From Election: asks Log to hold back proposals and let the target catch up. Log replies with {@link Level} or
+     * {@link GivenUp}.
      *
-     * @param to who is to take over
+     * @param to the target of the transfer
      */
     record Chosen(Peer to) implements HandOverStep {}
 
     /**
-     * Election says: nobody takes over.
+     * From Election: there is no suitable target.
      *
-     * @param why a full sentence with the way out
+     * @param why the problem and its remedy, in full sentences
      */
     record Nobody(String why) implements HandOverStep {}
 
     /**
-     * Log says: it holds all that there is, so that it wins whoever else votes. Election has it campaign.
+     * From Log: the target holds the whole log, so no voter can refuse it as out of date. Election then tells it to
+     * campaign.
      *
-     * @param to who is to take over
+     * @param to the target of the transfer
      */
     record Level(Peer to) implements HandOverStep {}
 
-    /** Log says: it takes proposals again, and this node leads on. */
+    /** From Log: the transfer is abandoned. This node remains leader and accepts proposals again. */
     record GivenUp() implements HandOverStep {}
 }

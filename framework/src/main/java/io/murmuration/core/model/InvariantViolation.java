@@ -1,16 +1,16 @@
 package io.murmuration.core.model;
 
 /**
- * A safety rule does not hold. The replica that sees it stops: going on could answer wrongly or lose what was
- * acknowledged. It is a bug of this framework, or damage that no checksum saw.
+ * Thrown when a safety rule is violated. The replica stops, because continuing could return wrong results or lose
+ * acknowledged commands. The cause is a bug in this framework, or corruption that no checksum detected.
  */
 public class InvariantViolation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Says what does not hold.
+     * Creates the exception.
      *
-     * @param message a full sentence with the values
+     * @param message the violated rule and the values, as a full sentence
      */
     public InvariantViolation(String message) {
         super(message);

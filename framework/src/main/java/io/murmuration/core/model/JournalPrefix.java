@@ -6,16 +6,17 @@ import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
 import java.util.ArrayDeque;
 
 /**
- * Which records of a journal are needed no more; mutable. A base repeats whatever stood before it but for entries, so
- * all records before the first one that still holds a live entry behind the base can go, and never the base itself.
+ * Tracks which journal records can be deleted. A base record repeats what precedes it, except entries and the lineage.
+ * Deletion therefore stops at the first record that holds a live entry after the base or the latest lineage, and never
+ * includes the base itself. Not thread-safe.
  */
 public final class JournalPrefix {
     private static final long UNKNOWN = -1;
 
-    /** Records of entries, in the order of the journal; {@code last} is the last of its entries that still counts. */
+    /** The records that hold entries, in journal order. {@code last} is a record's last entry that is not truncated. */
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
 
-    /** The index at which the log ends; unknown before the first record that says so. */
+    /** The last index of the log; unknown until a record determines it. */
     private long end = UNKNOWN;
 
     /** The latest record of the lineage, which no base repeats. */
@@ -24,7 +25,8 @@ public final class JournalPrefix {
     private record Batch(long sequence, long first, long last) {}
 
     /**
-     * Refuses what no replay could read: whoever hands it over has lost something on the way.
+     * Rejects a record that would leave a gap in the log, which replay could not read. A gap means that an earlier
+     * write was lost.
      *
      * @param record the next record
      * @throws InvariantViolation if entries are missing before it
@@ -33,17 +35,17 @@ public final class JournalPrefix {
         if (record instanceof EntriesAppended appended
                 && end != UNKNOWN
                 && appended.first().index() > end + 1) {
-            throw new InvariantViolation("Entries from " + appended.first() + " on were to be stored behind a log that"
-                    + " ends at index " + end + ".");
+            throw new InvariantViolation("Cannot append entry " + appended.first() + " to a log that ends at"
+                    + " index " + end + ": entries are missing.");
         }
     }
 
     /**
-     * The next record in the order of the journal.
+     * Processes the next record in journal order.
      *
-     * @param sequence its number in the journal
+     * @param sequence its sequence number in the journal
      * @param record the record
-     * @return all records up to this number may be deleted once this record is durable; 0 for none
+     * @return the sequence number up to which records may be deleted once this record is durable; 0 for none
      */
     public long next(long sequence, StoreRecord record) {
         if (record instanceof EntriesAppended appended) {
@@ -55,13 +57,13 @@ public final class JournalPrefix {
         }
         if (record instanceof PrefixDropped dropped) {
             end = Math.max(end, dropped.base().last().index());
-            return behind(dropped.base().last(), sequence);
+            return deletableUpTo(dropped.base().last(), sequence);
         }
         if (record instanceof SnapshotInstalled installed) {
             EntryId kept = installed.kept();
             end = kept == null ? installed.base().last().index() : kept.index();
             cut(end);
-            return behind(installed.base().last(), sequence);
+            return deletableUpTo(installed.base().last(), sequence);
         }
         if (record instanceof StoreRecord.LineageNoted) {
             lineage = sequence;
@@ -74,7 +76,7 @@ public final class JournalPrefix {
         return 0;
     }
 
-    /** What lies behind this index no longer counts. */
+    /** Discards the entries after this index. */
     private void cut(long end) {
         for (Batch batch = batches.peekLast(); batch != null && batch.last() > end; batch = batches.peekLast()) {
             batches.removeLast();
@@ -84,7 +86,7 @@ public final class JournalPrefix {
         }
     }
 
-    private long behind(EntryId base, long sequence) {
+    private long deletableUpTo(EntryId base, long sequence) {
         Batch live = batches.peek();
         while (live != null && live.last() <= base.index()) {
             batches.remove();

@@ -6,15 +6,15 @@ import io.murmuration.core.model.StoreRecord.PrefixDropped;
 import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
 
 /**
- * The last ballot in the order of a journal; mutable. Who writes a base does not know the ballot, and who casts ballots
- * does not know the base: only the order in which both reach the journal tells which ballot a base must carry, so that
- * neither is lost when the records before the base are deleted.
+ * Tracks the latest term and vote in journal order, and adds them to each base record. Log writes bases but does not
+ * know the vote, and Election votes but does not know the base. Only the journal order determines which ballot a base
+ * must carry, so that it survives the deletion of earlier records. Not thread-safe.
  */
 public final class LastBallot {
     private Ballot last;
 
     /**
-     * Goes on after a replay.
+     * Continues after a replay.
      *
      * @param recovered the ballot that the replay found
      */
@@ -23,10 +23,10 @@ public final class LastBallot {
     }
 
     /**
-     * The next record in the order of the journal.
+     * Processes the next record in journal order.
      *
-     * @param record what was handed over
-     * @return what to write: the same, a base with the ballot that holds at this point
+     * @param record the submitted record
+     * @return the record to write: unchanged, except that a base gets the current ballot
      */
     public StoreRecord next(StoreRecord record) {
         if (record instanceof BallotCast cast) {

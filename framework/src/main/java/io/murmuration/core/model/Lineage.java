@@ -5,14 +5,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leaderships that a replica knows of. Each names the entry that it followed, so they form a tree, and the log that
- * ends with a given entry is a path in it, also where the entries have been compacted.
+ * The leaderships that a replica knows of. Each names the entry that it followed, so they form a tree. The log that
+ * ends with a given entry is a path in that tree, even where its entries have been compacted.
  *
  * @param epochs the latest {@link #EPOCHS_MAX}, by ascending term
  */
 public record Lineage(List<Epoch> epochs) {
 
-    /** Logs that parted before the oldest of these are compared by the terms of their entries alone. */
+    /**
+     * The maximum number of epochs. Logs that forked before the oldest one are compared only by their entries' terms.
+     */
     public static final int EPOCHS_MAX = 128;
 
     /** No leadership is known. */
@@ -23,7 +25,8 @@ public record Lineage(List<Epoch> epochs) {
         epochs = List.copyOf(epochs.subList(Math.max(0, epochs.size() - EPOCHS_MAX), epochs.size()));
         for (int at = 1; at < epochs.size(); at++) {
             if (epochs.get(at - 1).term() >= epochs.get(at).term()) {
-                throw new IllegalArgumentException("The terms of a lineage must rise, but they are " + epochs + ".");
+                throw new IllegalArgumentException(
+                        "The terms of a lineage must increase, but they are " + epochs + ".");
             }
         }
     }
@@ -57,11 +60,12 @@ public record Lineage(List<Epoch> epochs) {
     }
 
     /**
-     * Up to where two logs can be equal. The result is exact if all their epochs after that index are known.
+     * Finds the last index up to which two logs can be equal. The result is exact if all their epochs after that index
+     * are known.
      *
      * @param one the last entry of a log
      * @param other the last entry of another
-     * @return an index after which they surely differ, or the end of the shorter one
+     * @return an index after which they definitely differ, or the end of the shorter log
      */
     public long commonIndex(EntryId one, EntryId other) {
         EntryId later = one.term() > other.term() ? one : other;

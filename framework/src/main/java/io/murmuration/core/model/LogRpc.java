@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/** What Logs say to each other (§5.3). */
+/** Messages between the Logs of a group's replicas (§5.3). */
 public sealed interface LogRpc extends Rpc {
     /**
      * The sender's term.
@@ -14,9 +14,9 @@ public sealed interface LogRpc extends Rpc {
     long term();
 
     /**
-     * Which message of the leader this is, or answers.
+     * The number of the leader's message, or of the message being answered.
      *
-     * @return counted by the leader per follower and term, from 1
+     * @return a number that the leader counts per follower and term, from 1
      */
     long sequence();
 
@@ -24,11 +24,11 @@ public sealed interface LogRpc extends Rpc {
      * The leader's entries for a follower.
      *
      * @param term the leader's term
-     * @param sequence the leader's count of messages to this follower in this term
-     * @param previous the entry that stands before the first of {@code entries}
-     * @param entries what to append; empty for a probe, or to tell the commit index
+     * @param sequence the message's number, counted per follower and term
+     * @param previous the entry that precedes the first of {@code entries}
+     * @param entries the entries to append; empty for a probe, or to send only the commit index
      * @param commit the leader's commit index
-     * @param nonce that of the leader's {@link Epoch}, or {@link Epoch#NO_NONCE}
+     * @param nonce the nonce of the leader's {@link Epoch}, or {@link Epoch#NO_NONCE}
      */
     record AppendEntries(long term, long sequence, EntryId previous, List<Entry> entries, long commit, long nonce)
             implements LogRpc {
@@ -41,9 +41,9 @@ public sealed interface LogRpc extends Rpc {
          * A message without a nonce.
          *
          * @param term the leader's term
-         * @param sequence the leader's count of messages to this follower in this term
-         * @param previous the entry that stands before the first of {@code entries}
-         * @param entries what to append
+         * @param sequence the message's number, counted per follower and term
+         * @param previous the entry that precedes the first of {@code entries}
+         * @param entries the entries to append
          * @param commit the leader's commit index
          */
         public AppendEntries(long term, long sequence, EntryId previous, List<Entry> entries, long commit) {
@@ -51,7 +51,7 @@ public sealed interface LogRpc extends Rpc {
         }
 
         /**
-         * The last entry that this message verifies: nothing behind it may be committed because of it.
+         * The last entry that this message verifies. The message must not cause any later entry to be committed.
          *
          * @return the last of the entries, or {@code previous}
          */
@@ -63,35 +63,35 @@ public sealed interface LogRpc extends Rpc {
     }
 
     /**
-     * The follower's log equals the leader's up to here, and that is durable.
+     * The follower's log matches the leader's up to an index, and is durable up to there.
      *
      * @param term the follower's term
-     * @param sequence the message that is answered
-     * @param matched an index, never above the follower's durable end
+     * @param sequence the number of the message being answered
+     * @param matched the index, never above the follower's last durable entry
      */
     record Matched(long term, long sequence, long matched) implements LogRpc {}
 
     /**
-     * The follower has no entry {@code previous}. Try earlier: at the hint.
+     * The follower does not have the entry {@code previous}, so the leader should retry at the hint.
      *
      * @param term the follower's term
-     * @param sequence the message that is answered
-     * @param hint an id: if the follower's log is too short, its last entry; else the conflicting term with the first
+     * @param sequence the number of the message being answered
+     * @param hint the follower's last entry if its log is too short; otherwise the conflicting term with the first
      *     index that the follower stores for it (§5.3). Never below the follower's commit index.
      */
     record Mismatched(long term, long sequence, EntryId hint) implements LogRpc {}
 
     /**
-     * The leader's term has passed.
+     * The leader's term is out of date.
      *
-     * @param term the replier's higher term
-     * @param sequence the message that is answered
+     * @param term the responder's higher term
+     * @param sequence the number of the message being answered
      */
     record Outdated(long term, long sequence) implements LogRpc {}
 
     /**
-     * Which types the follower's version knows, said to each leader at once and again now and then. As long as nothing
-     * has been said, the follower is taken to know all.
+     * Lists the types that the follower's version knows. Sent to each new leader at once, and then periodically. Until
+     * it arrives, the leader assumes that the follower knows all types.
      *
      * @param term the follower's term
      * @param sequence 0: it answers no message
@@ -105,22 +105,22 @@ public sealed interface LogRpc extends Rpc {
     }
 
     /**
-     * The leader no longer has the follower's next entry: the follower is to pull this snapshot instead (§7). Answered
-     * by {@link Matched} once the follower holds as much; until then it is said again.
+     * Offers a snapshot to pull, because the leader no longer has the follower's next entry (§7). Repeated until the
+     * follower holds the snapshot's index and replies with {@link Matched}.
      *
      * @param term the leader's term
-     * @param sequence the leader's count of messages to this follower in this term
-     * @param snapshot where it is held, and up to where it reaches
+     * @param sequence the message's number, counted per follower and term
+     * @param snapshot the snapshot's holder and last entry
      */
     record SnapshotOffer(long term, long sequence, SnapshotRpc.Held snapshot) implements LogRpc {}
 
     /**
-     * The follower does not hold what it had acknowledged: it is neither fed nor counted in this term. Said again as
-     * long as that is so, since the follower may be restarted; never answered.
+     * Tells a follower that it has lost entries that it acknowledged. For the rest of the term, the leader neither
+     * replicates to it nor counts it. Repeated while that lasts, because the follower may restart. It has no response.
      *
      * @param term the leader's term
-     * @param sequence the leader's count of messages to this follower in this term
-     * @param incarnation which life of the follower's disk is meant: what is said to a lost one reaches its successor
+     * @param sequence the message's number, counted per follower and term
+     * @param incarnation the affected incarnation; needed because messages for a lost incarnation reach its successor
      * @param acknowledged the last index that it had acknowledged
      */
     record Distrusted(long term, long sequence, UUID incarnation, long acknowledged) implements LogRpc {}
@@ -135,10 +135,10 @@ public sealed interface LogRpc extends Rpc {
     record ConfirmLevel(long term, long sequence) implements LogRpc {}
 
     /**
-     * The answer to {@link ConfirmLevel}.
+     * The response to {@link ConfirmLevel}.
      *
      * @param term the follower's term
-     * @param sequence the round that is answered
+     * @param sequence the round being answered
      * @param featureLevel the highest level that the follower supports and its operator allows
      */
     record LevelConfirmed(long term, long sequence, int featureLevel) implements LogRpc {}

@@ -1,16 +1,16 @@
 package io.murmuration.core.model;
 
 /**
- * An actor of this node has not answered for so long that the replica stops loudly (protocol: "local time-outs mean
- * stop loudly, never no"). It starts anew from its Store.
+ * Thrown when a local actor has not responded within its timeout. A local timeout is never treated as a negative
+ * response, because the operation may still complete. Instead the replica fails and restarts from its Store.
  */
 public final class LostPatience extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Says who does not answer.
+     * Creates the exception.
      *
-     * @param message a full sentence with the way out
+     * @param message the unresponsive actor and the remedy, in full sentences
      */
     public LostPatience(String message) {
         super(message);

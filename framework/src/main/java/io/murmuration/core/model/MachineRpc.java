@@ -1,15 +1,15 @@
 package io.murmuration.core.model;
 
-/** What Machines say to each other. */
+/** Messages between the Machines of a group's replicas. */
 public sealed interface MachineRpc extends Rpc {
     /**
-     * What the outcomes up to an index hash to, one after the other, since the epoch of that index began. Equal on all
-     * nodes of one shape, or one of them has folded differently.
+     * Reports the chained hash of the outcomes from the start of the current hash epoch up to an index. It is equal on
+     * all nodes of the same shape, unless one of them has diverged.
      *
      * @param index the index
-     * @param shape stands for how the sender encodes replies ({@link Codec#replyShape}); what another shape hashes to
-     *     says nothing
-     * @param chain the chained hash there
+     * @param shape the fingerprint of the sender's reply encoding ({@link Codec#replyShape}); hashes of different
+     *     shapes are not comparable
+     * @param chain the chained hash at that index
      */
     record OutcomeHash(long index, long shape, long chain) implements MachineRpc {}
 }

@@ -9,15 +9,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Who belongs to a group (§6). While {@code outgoing} is not empty the configuration is joint: what is decided needs a
- * majority of {@code voters} and a majority of {@code outgoing}. All lists of peers are sorted, so that equal members
- * are equal values and are encoded alike everywhere.
+ * A group's configuration (§6). While {@code outgoing} is not empty, the configuration is joint: decisions need a
+ * majority of {@code voters} and a majority of {@code outgoing}. All lists of peers are sorted, so that equal
+ * configurations are equal values and have the same encoding on every node.
  *
- * @param voters those who vote and are counted
- * @param outgoing the voters of the old configuration while a change is under way, else empty
- * @param learners those who receive the log and are not counted
- * @param orders which orders these members, or earlier ones, have settled, the latest last; so that each takes effect
- *     once, whoever leads when it is repeated
+ * @param voters the members that vote and count toward the quorum
+ * @param outgoing the voters of the old configuration during a membership change, otherwise empty
+ * @param learners the members that receive the log but do not vote
+ * @param orders the admin requests settled by this or an earlier configuration, the latest last; ensures that each
+ *     takes effect once, even if it is retried with another leader
  * @param featureLevel the active {@link FeatureLevel}, which every member must support
  * @param deleted whether the group ends once this configuration is committed
  */
@@ -29,13 +29,16 @@ public record Members(
         int featureLevel,
         boolean deleted) {
 
-    /** So many settled orders are remembered. Whoever repeats one waits for its answer still, and operators are few. */
+    /**
+     * The number of settled admin requests that are remembered. It suffices because a request is retried only while its
+     * operator waits, and there are few operators.
+     */
     public static final int ORDERS_MAX = 64;
 
-    /** A group that nobody belongs to: it commits nothing and elects nobody. */
+    /** The empty configuration, which can neither commit nor elect a leader. */
     public static final Members NONE = new Members(List.of(), List.of(), List.of());
 
-    /** Sorts and copies the lists, and forgets the oldest orders beyond {@link #ORDERS_MAX}. */
+    /** Sorts and copies the lists, and drops the oldest admin requests beyond {@link #ORDERS_MAX}. */
     public Members {
         voters = voters.stream().sorted().distinct().toList();
         outgoing = outgoing.stream().sorted().distinct().toList();
@@ -46,9 +49,9 @@ public record Members(
     /**
      * Members of a group that has activated no feature level.
      *
-     * @param voters those who vote and are counted
-     * @param outgoing the voters of the old configuration, or nobody
-     * @param learners those who receive the log and are not counted
+     * @param voters the members that vote and count toward the quorum
+     * @param outgoing the voters of the old configuration, or an empty list
+     * @param learners the members that receive the log but do not vote
      * @param orders the settled admin requests, the latest last
      */
     public Members(List<Peer> voters, List<Peer> outgoing, List<Peer> learners, List<OrderId> orders) {
@@ -56,33 +59,33 @@ public record Members(
     }
 
     /**
-     * Members that no order has set.
+     * A configuration without settled admin requests.
      *
-     * @param voters those who vote and are counted
-     * @param outgoing the voters of the old configuration, or nobody
-     * @param learners those who receive the log and are not counted
+     * @param voters the members that vote and count toward the quorum
+     * @param outgoing the voters of the old configuration, or an empty list
+     * @param learners the members that receive the log but do not vote
      */
     public Members(List<Peer> voters, List<Peer> outgoing, List<Peer> learners) {
         this(voters, outgoing, learners, List.of());
     }
 
     /**
-     * A group in which all vote.
+     * A configuration in which all members vote.
      *
      * @param voters the members
-     * @return members without learners and without a change under way
+     * @return a configuration that has no learners and is not joint
      */
     public static Members voting(Collection<Peer> voters) {
         return new Members(List.copyOf(voters), List.of(), List.of());
     }
 
     /**
-     * The same orders, and others who belong to the group.
+     * Derives a configuration with different members.
      *
-     * @param voting those who vote and are counted
-     * @param leaving the voters of the old configuration, or nobody
-     * @param learning those who receive the log and are not counted
-     * @return members that remember what these remember
+     * @param voting the members that vote and count toward the quorum
+     * @param leaving the voters of the old configuration, or an empty list
+     * @param learning the members that receive the log but do not vote
+     * @return a configuration with the same admin requests, feature level and deletion flag
      */
     public Members then(List<Peer> voting, List<Peer> leaving, List<Peer> learning) {
         return new Members(voting, leaving, learning, orders, featureLevel, deleted);
@@ -104,10 +107,10 @@ public record Members(
     }
 
     /**
-     * The same members, having settled these orders too.
+     * Records admin requests as settled.
      *
-     * @param settled which orders, at most {@link #ORDERS_MAX}
-     * @return members that remember them as the latest
+     * @param settled their ids, at most {@link #ORDERS_MAX}
+     * @return a configuration that lists them as the latest
      */
     public Members noting(Collection<OrderId> settled) {
         if (settled.isEmpty()) {
@@ -120,18 +123,18 @@ public record Members(
     }
 
     /**
-     * Who belongs to the group, whatever was ordered.
+     * Reduces the configuration to its membership.
      *
-     * @return the same members without orders and feature level
+     * @return the same members without admin requests and feature level
      */
     public Members bare() {
         return orders.isEmpty() && featureLevel == FeatureLevel.BASE ? this : new Members(voters, outgoing, learners);
     }
 
     /**
-     * Whether somebody is counted. The incarnation counts too: a node that lost its disk is somebody else.
+     * Whether a peer is a voter. The incarnation must match too, because a node that lost its disk is a different peer.
      *
-     * @param peer who
+     * @param peer the peer
      * @return true for a voter of the old or the new configuration
      */
     public boolean votes(Peer peer) {
@@ -139,7 +142,7 @@ public record Members(
     }
 
     /**
-     * The nodes that vote, also those that do until a change is over.
+     * The nodes that vote, including outgoing voters.
      *
      * @return their names, each once
      */
@@ -148,7 +151,7 @@ public record Members(
     }
 
     /**
-     * Everyone to whom the log is sent.
+     * All members to which the log is replicated.
      *
      * @return voters, outgoing voters and learners, each once, in order
      */
@@ -160,9 +163,9 @@ public record Members(
     }
 
     /**
-     * Whether somebody belongs to the group in any role.
+     * Whether a peer is a member in any role.
      *
-     * @param peer who
+     * @param peer the peer
      * @return true for voters, outgoing voters and learners
      */
     public boolean contains(Peer peer) {
@@ -170,7 +173,7 @@ public record Members(
     }
 
     /**
-     * Whether a change of voters is under way: both majorities are needed.
+     * Whether the configuration is joint, so that both majorities are needed.
      *
      * @return true if there are outgoing voters
      */
@@ -179,10 +182,11 @@ public record Members(
     }
 
     /**
-     * One of each name. Messages go by the name of a node, and while a node's lost disk is replaced two incarnations of
-     * it are members: this is about the one that is more likely to be there. A leader speaks to both.
+     * Returns one peer for each node name. Messages are addressed by name, but two incarnations of a node are members
+     * while its lost disk is replaced. This method picks the one that is more likely to be running. A leader sends to
+     * both.
      *
-     * @return one peer of each name, by name: learners before voters, and these before outgoing voters
+     * @return the peers sorted by name, preferring learners to voters, and voters to outgoing voters
      */
     public List<Peer> reachable() {
         TreeMap<String, Peer> newest = new TreeMap<>();
@@ -193,7 +197,7 @@ public record Members(
     }
 
     /**
-     * Whom a member can speak to.
+     * The other members that a member can send to.
      *
      * @param self the member
      * @return {@link #reachable} without its node
@@ -205,10 +209,10 @@ public record Members(
     }
 
     /**
-     * The member of a name who can be spoken to.
+     * Finds the reachable member with a given name.
      *
      * @param node the stable name of a node
-     * @return the member with its newest incarnation, or nothing if no member has that name
+     * @return the member with its newest incarnation, or empty if no member has that name
      * @see #reachable
      */
     public Optional<Peer> named(String node) {

@@ -3,11 +3,11 @@ package io.murmuration.core.model;
 import java.util.List;
 import java.util.UUID;
 
-/** What nodes say to each other for all of their groups at once. */
+/** Messages between nodes that are not routed to a single group. */
 public sealed interface NodeRpc extends Rpc {
     /**
-     * Heartbeats, or answers to them, of several groups: between two nodes they travel together, so that many groups
-     * cost hardly more messages than one.
+     * A batch of heartbeats or heartbeat responses of several groups. With batching, many groups cost few more messages
+     * than one.
      *
      * @param beats at least one
      */
@@ -18,22 +18,23 @@ public sealed interface NodeRpc extends Rpc {
         }
     }
 
-    /** This node is there: said each T/5 to a node that dozing groups of this one rely on. */
+    /** Signals that this node is alive. Sent every T/5 to each node with which it shares quiescent groups. */
     record Awake() implements NodeRpc {}
 
     /**
-     * A group has ended on this node, or begins anew: who relied on this node for its sake does so no more.
+     * A group has stopped or is restarting on this node. Its other replicas must no longer treat this node's liveness
+     * as that of the replica.
      *
      * @param name the group's name
      */
     record Left(String name) implements NodeRpc {}
 
     /**
-     * This node is there, and takes connections beside Artery. Who connects says the sender's incarnation, which
-     * belongs to this life of the process.
+     * Announces this node's address and the port on which it accepts links. A node that connects must present the
+     * sender's incarnation, which identifies this run of the process.
      *
-     * @param address the {@code host:port} of its Artery
-     * @param port the port at which it takes them; 0 if it takes none, and only says where it is
+     * @param address the {@code host:port} of its Artery transport
+     * @param port the port for links; 0 if the node accepts none and only announces its address
      */
     record LinkAt(String address, int port) implements NodeRpc {}
 
@@ -43,7 +44,7 @@ public sealed interface NodeRpc extends Rpc {
      * @param name the group's name, by which it is found on the receiving node
      * @param group the group's id
      * @param incarnation the sender's incarnation in that group
-     * @param message a heartbeat, or the answer to one
+     * @param message a heartbeat or a heartbeat response
      */
     record Beat(String name, UUID group, UUID incarnation, ElectionRpc message) {}
 

@@ -4,12 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator wants of a group. An order names what is to be, never a step towards it: it is said again until it
- * is settled, and to whoever leads by then. It has an {@link OrderId}, by which it takes effect once.
+ * An admin request. It states the desired result, never a step towards it, so it can be retried with any leader until
+ * it is settled. Its {@link OrderId} ensures that it takes effect once.
  */
 public sealed interface Order {
     /**
-     * These nodes are to vote. Each is a learner first, and promoted when it has caught up.
+     * Adds voters. Each joins as a learner and is promoted when it has caught up.
      *
      * @param nodes the names of nodes, at least one
      */
@@ -21,7 +21,7 @@ public sealed interface Order {
     }
 
     /**
-     * These nodes are to have no part in the group, neither as voters nor as learners.
+     * Removes nodes from the group, whether they are voters or learners.
      *
      * @param nodes the names of nodes, at least one
      */
@@ -33,7 +33,7 @@ public sealed interface Order {
     }
 
     /**
-     * Exactly these nodes are to vote, and there are to be no learners.
+     * Makes exactly these nodes the voters, and leaves no learners.
      *
      * @param nodes the names of nodes, at least one
      */
@@ -45,20 +45,19 @@ public sealed interface Order {
     }
 
     /**
-     * The incarnation under which the group knows this node has lost its disk: the one that answers now is to take its
-     * place, as a learner first.
+     * Replaces a member that has lost its disk with the node's current incarnation, which joins as a learner.
      *
      * @param node the name of a member
      */
     record ReplaceMember(String node) implements Order {}
 
     /**
-     * Another node is to lead (thesis 3.10).
+     * Transfers leadership (thesis 3.10).
      *
-     * @param to the name of a voter, or null for whichever voter is best suited
+     * @param to the name of a voter, or null for the most suitable one
      */
     record HandOver(@Nullable String to) implements Order {}
 
-    /** The group is to end on all its members. */
+    /** Deletes the group on all its members. */
     record DeleteGroup() implements Order {}
 }

@@ -3,9 +3,9 @@ package io.murmuration.core.model;
 import java.util.UUID;
 
 /**
- * Which order: the same each time that it is said.
+ * Identifies an admin request across retries.
  *
- * @param life the life of the Gateway on which it was given
+ * @param life the id of the Gateway instance that accepted the request
  * @param number that Gateway's number for it
  */
 public record OrderId(UUID life, long number) {}

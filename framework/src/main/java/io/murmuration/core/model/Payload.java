@@ -2,29 +2,29 @@ package io.murmuration.core.model;
 
 import java.util.UUID;
 
-/** What an entry of the log is about. */
+/** The contents of a log entry. */
 public sealed interface Payload {
-    /** What a payload without bytes of its own costs, roughly. */
+    /** The approximate size in bytes of a payload, excluding any command. */
     int SMALL = 48;
 
     /**
-     * The size that bounds are counted in.
+     * The approximate size, as counted against memory and message limits.
      *
-     * @return bytes
+     * @return the size in bytes
      */
     default int size() {
         return SMALL;
     }
 
-    /** The entry with which a leader starts its term: once it is committed, all before it is (§8). */
+    /** The entry with which a leader starts its term. Committing it commits all earlier entries (§8). */
     record NoOp() implements Payload {}
 
     /**
-     * A Gateway asks for a session (thesis 6.3). The session's number is the index of this entry. A second one of the
-     * same life answers with the session that the first one opened.
+     * Opens a session for a Gateway (thesis 6.3). The session's number is the index of this entry. A duplicate from the
+     * same Gateway instance returns the existing session.
      *
-     * @param life the random id of the Gateway's life
-     * @param node the node on which the Gateway runs, where answers go
+     * @param life the id of the Gateway instance
+     * @param node the Gateway's node, to which replies are sent
      */
     record OpenSession(UUID life, String node) implements Payload {}
 
@@ -32,9 +32,10 @@ public sealed interface Payload {
      * A user's command within a session.
      *
      * @param session the session: the index of the entry that opened it
-     * @param serial the command's number within the session, from 1
-     * @param lowest the session's lowest unanswered serial when this was proposed: replies below it may be forgotten
-     * @param command the command as its asker encoded it
+     * @param serial the command's sequence number within the session, from 1
+     * @param lowest the session's lowest unanswered sequence number when this was proposed; cached replies below it may
+     *     be evicted
+     * @param command the command as the client encoded it
      */
     record Proposed(long session, long serial, long lowest, Encoded command) implements Payload {
         @Override
@@ -44,7 +45,7 @@ public sealed interface Payload {
     }
 
     /**
-     * A change of members (§6) or of their feature level, in force as soon as it is appended.
+     * A change of members (§6) or of their feature level. It takes effect as soon as it is appended.
      *
      * @param members the members from this entry on
      */

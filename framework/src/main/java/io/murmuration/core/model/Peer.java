@@ -5,17 +5,18 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * One node in one life of its disk. The name is stable; the incarnation is drawn once and made durable before the node
- * first takes part in a group, so that a node that lost its disk is told from the one that voted before.
+ * Identifies a member by node name and incarnation. The name is stable. The incarnation is chosen randomly and made
+ * durable before the node first takes part in a group, which distinguishes a node that lost its disk from the member
+ * that voted before.
  *
  * @param node the stable name ({@code murmuration.node})
- * @param incarnation the random id of this life of the node's disk
+ * @param incarnation the random id that the replica stored when it started with empty storage
  */
 public record Peer(String node, UUID incarnation) implements Comparable<Peer> {
     private static final Comparator<Peer> ORDER =
             Comparator.comparing(Peer::node).thenComparing(Peer::incarnation);
 
-    /** Checks that nothing is missing. */
+    /** Rejects null components. */
     public Peer {
         Objects.requireNonNull(node);
         Objects.requireNonNull(incarnation);

@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** Majorities of members (§5.2, §5.3, §6). Joint members need both majorities; members without a voter reach none. */
+/**
+ * Quorum arithmetic (§5.2, §5.3, §6). A joint configuration needs both majorities, and a configuration without voters
+ * never has a quorum.
+ */
 public final class Quorum {
     private Quorum() {}
 
     /**
-     * Whether those for whom {@code said} holds are a majority ("A candidate wins an election if it receives votes from
-     * a majority of the servers in the full cluster for the same term", §5.2).
+     * Whether the voters that satisfy {@code said} are a quorum ("A candidate wins an election if it receives votes
+     * from a majority of the servers in the full cluster for the same term", §5.2).
      *
-     * @param members who counts
-     * @param said who agreed
+     * @param members the configuration
+     * @param said whether a voter agreed
      * @return false if there is no voter
      */
     public static boolean reached(Members members, Predicate<Peer> said) {
@@ -24,8 +27,8 @@ public final class Quorum {
     /**
      * The highest value that a majority has reached.
      *
-     * @param members who counts
-     * @param value how far each voter is
+     * @param members the configuration
+     * @param value each voter's progress
      * @return 0 if there is no voter
      */
     public static long agreed(Members members, ToLongFunction<Peer> value) {
@@ -47,7 +50,7 @@ public final class Quorum {
         if (voters.isEmpty()) {
             return 0;
         }
-        // No stream: each acknowledgement comes by here.
+        // Avoids streams, because this runs for every acknowledgement.
         long[] values = new long[voters.size()];
         for (int i = 0; i < values.length; i++) {
             values[i] = value.applyAsLong(voters.get(i));

@@ -5,17 +5,17 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica's journal says when it has been read to its end.
+ * The state that a replica recovers by replaying its whole journal.
  *
  * @param incarnation this node's incarnation, or null if the store is empty
- * @param group the group's id, or null if the group was not founded as far as this node knows
+ * @param group the group's id, or null if this node does not know that the group was bootstrapped
  * @param ballot term and vote
- * @param base the last entry that is no longer in the log; {@link EntryId#NONE} while nothing was compacted
- * @param founded the members at index 0, with which the group began: known to whoever knows the group, for as long as
- *     it knows it; {@link Members#NONE} without a group
- * @param baseMembers the members in force at {@code base}
- * @param entries the log behind the base, without a gap
- * @param metadata the commit index, the lineage and marks that keep the replica from running
+ * @param base the last entry that is no longer in the log; {@link EntryId#NONE} if nothing was compacted
+ * @param founded the initial members, at index 0, which every replica keeps for as long as it belongs to the group;
+ *     {@link Members#NONE} without a group
+ * @param baseMembers the configuration at {@code base}
+ * @param entries the log after the base, without a gap
+ * @param metadata the commit index, the lineage, and any halt or tombstone
  */
 public record Recovered(
         @Nullable UUID incarnation,
@@ -35,11 +35,11 @@ public record Recovered(
      * A journal without metadata.
      *
      * @param incarnation this node's incarnation, or null if the store is empty
-     * @param group the group's id, or null if the group was not founded as far as this node knows
+     * @param group the group's id, or null if this node does not know that the group was bootstrapped
      * @param ballot term and vote
      * @param base the last entry that is no longer in the log
      * @param founded the members at index 0
-     * @param baseMembers the members in force at {@code base}
+     * @param baseMembers the configuration at {@code base}
      * @param entries the log after the base, without a gap
      */
     public Recovered(
@@ -54,14 +54,14 @@ public record Recovered(
     }
 
     /**
-     * What is known while the members are still those with which the group began.
+     * A journal whose configuration at the base is still the initial one.
      *
      * @param incarnation this node's incarnation, or null if the store is empty
-     * @param group the group's id, or null if the group was not founded as far as this node knows
+     * @param group the group's id, or null if this node does not know that the group was bootstrapped
      * @param ballot term and vote
      * @param base the last entry that is no longer in the log
-     * @param members the members at index 0, and in force at {@code base}
-     * @param entries the log behind the base, without a gap
+     * @param members the configuration at both index 0 and {@code base}
+     * @param entries the log after the base, without a gap
      */
     public Recovered(
             @Nullable UUID incarnation,
@@ -74,9 +74,9 @@ public record Recovered(
     }
 
     /**
-     * All but the log, for who must not keep what the Log itself may drop.
+     * Drops the entries, for holders that must not retain them after Log has compacted them.
      *
-     * @return this without entries
+     * @return a copy without entries
      */
     public Recovered withoutEntries() {
         return new Recovered(incarnation, group, ballot, base, founded, baseMembers, List.of(), metadata);
@@ -93,9 +93,9 @@ public record Recovered(
     }
 
     /**
-     * The latest members in the log, committed or not (§6).
+     * The latest configuration in the log, committed or not (§6).
      *
-     * @return those that the last entry about members has set, or those at the base
+     * @return that of the last configuration entry, or that at the base if there is none
      */
     public Members members() {
         for (int at = entries.size() - 1; at >= 0; at--) {

@@ -14,20 +14,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a replica's journal, record by record in its order, into what the replica knew; mutable. A journal whose
- * records do not fit together is damaged, and is refused: nothing is guessed, nothing is cut away.
+ * Rebuilds a replica's state from its journal records, in order. If the records are inconsistent, the journal is
+ * corrupt and replay fails; it never guesses or truncates. Not thread-safe.
  */
 public final class Replay {
     private @Nullable UUID incarnation;
     private @Nullable UUID group;
     private Ballot ballot = Ballot.NONE;
     private EntryId base = EntryId.NONE;
-    private Members founders = Members.NONE;
+    private Members initialMembers = Members.NONE;
     private Members baseMembers = Members.NONE;
-    /** Without a gap in itself, but perhaps with one in front: see {@link #floats}. */
+    /** Contiguous, but there may be a gap between the base and the first entry: see {@link #detached}. */
     private final List<Entry> entries = new ArrayList<>();
-    /** Entries up to here were kept behind a snapshot and are not in the journal: a later base must include them. */
-    private long owed;
+    /** Entries up to this index were kept after a snapshot but are not in the journal. A later base must cover them. */
+    private long missingUpTo;
 
     private long commit;
     private Lineage lineage = Lineage.EMPTY;
@@ -35,10 +35,10 @@ public final class Replay {
     private StoreRecord.@Nullable Erased erased;
 
     /**
-     * The next record of the journal.
+     * Processes the next journal record.
      *
      * @param record the record
-     * @throws InvariantViolation if it does not fit to those before it
+     * @throws InvariantViolation if it is inconsistent with earlier records
      */
     public void add(StoreRecord record) {
         if (record instanceof EntriesAppended appended) {
@@ -49,7 +49,7 @@ public final class Replay {
             incarnation = same("incarnation", incarnation, prepared.incarnation());
         } else if (record instanceof Founded founded) {
             group = same("group", group, founded.group());
-            founders = founded.members();
+            initialMembers = founded.members();
             baseMembers = base.equals(EntryId.NONE) ? founded.members() : baseMembers;
         } else if (record instanceof PrefixDropped dropped) {
             rebase(dropped.base());
@@ -69,22 +69,22 @@ public final class Replay {
     }
 
     /**
-     * What the journal says, now that it has been read to its end.
+     * Returns the result after the last record.
      *
-     * @return what the replica starts from
-     * @throws InvariantViolation if the beginning of the log is missing, or a ballot that must have been there
+     * @return the state from which the replica starts
+     * @throws InvariantViolation if entries or a required ballot are missing
      */
     public Recovered result() {
         require(
                 entries.isEmpty() || first() == base.index() + 1,
                 () -> "The journal begins at index " + first()
-                        + ", but nothing says what came before: records are missing.");
+                        + ", but has no base record for the earlier entries: records are missing.");
         require(
-                owed <= base.index(),
-                () -> "The journal kept entries up to " + owed + " behind a snapshot, but does not hold what follows "
-                        + base + ": records are missing.");
+                missingUpTo <= base.index(),
+                () -> "The journal kept entries up to " + missingUpTo + " after a snapshot, but does not hold"
+                        + " what follows " + base + ": records are missing.");
         EntryId end = end();
-        // F1: the ballot of a term is durable before anything of that term is.
+        // Fence rule F1: the ballot of a term is durable before any entry of that term.
         require(
                 end.term() <= ballot.term(),
                 () -> "The journal ends at " + end + ", but holds no ballot above term " + ballot.term()
@@ -93,7 +93,7 @@ public final class Replay {
                 commit <= end.index(),
                 () -> "The journal ends at " + end + ", but is committed up to " + commit + ": records are missing.");
         ReplicaMetadata metadata = new ReplicaMetadata(commit, lineage, halt, erased);
-        return new Recovered(incarnation, group, ballot, base, founders, baseMembers, entries, metadata);
+        return new Recovered(incarnation, group, ballot, base, initialMembers, baseMembers, entries, metadata);
     }
 
     private void erase(StoreRecord.Erased tombstone) {
@@ -101,36 +101,36 @@ public final class Replay {
         group = null;
         ballot = Ballot.NONE;
         base = EntryId.NONE;
-        founders = Members.NONE;
+        initialMembers = Members.NONE;
         baseMembers = Members.NONE;
         entries.clear();
-        owed = 0;
+        missingUpTo = 0;
         commit = 0;
         lineage = Lineage.EMPTY;
         halt = null;
         erased = tombstone;
     }
 
-    /** "The log from the first of these entries on is exactly these entries": truncation is a fact in the journal. */
+    /** Replaces the log from the first of these entries on. This is how the journal records a truncation. */
     private void append(List<Entry> appended) {
         long from = appended.get(0).index();
         require(
                 from > base.index(),
                 () -> "The journal replaces index " + from + ", which lies in the prefix that ends at " + base + ".");
         require(from > commit, () -> "The journal replaces index " + from + ", but is committed up to " + commit + ".");
-        boolean floats = floats() && (entries.isEmpty() || from <= first());
+        boolean detached = detached() && (entries.isEmpty() || from <= first());
         require(
-                floats || from <= end().index() + 1,
-                () -> "The journal goes on at index " + from + " after " + end() + ": entries are missing.");
-        owed = Math.min(owed, from - 1);
+                detached || from <= end().index() + 1,
+                () -> "The journal continues at index " + from + " after " + end() + ": entries are missing.");
+        missingUpTo = Math.min(missingUpTo, from - 1);
         if (!entries.isEmpty()) {
             entries.subList((int) Math.max(0, from - first()), entries.size()).clear();
         }
         for (Entry entry : appended) {
             EntryId previous = end();
-            boolean begins = floats && entries.isEmpty();
+            boolean begins = detached && entries.isEmpty();
             if ((!begins && entry.index() != previous.index() + 1) || entry.term() < previous.term()) {
-                throw new InvariantViolation("The journal holds entry " + entry.id() + " behind " + previous + ".");
+                throw new InvariantViolation("The journal holds entry " + entry.id() + " after " + previous + ".");
             }
             entries.add(entry);
         }
@@ -139,22 +139,22 @@ public final class Replay {
     private void rebase(Base next) {
         require(
                 next.last().index() >= base.index(),
-                () -> "The base of the journal falls from " + base + " to " + next.last() + ".");
+                () -> "The base of the journal moves backwards from " + base + " to " + next.last() + ".");
         incarnation = same("incarnation", incarnation, next.incarnation());
         group = same("group", group, next.group());
         ballot = ballot.laterOf(next.ballot());
         base = next.last();
-        founders = next.founded();
+        initialMembers = next.founded();
         baseMembers = next.members();
     }
 
     private void dropPrefix() {
-        if (entries.isEmpty() || floats()) {
+        if (entries.isEmpty() || detached()) {
             return;
         }
         require(
                 end().index() >= base.index(),
-                () -> "The journal drops the prefix up to " + base + ", but its entries reach from " + first() + " to "
+                () -> "The journal drops the prefix up to " + base + ", but its entries range from " + first() + " to "
                         + end() + ".");
         int dropped = (int) (base.index() + 1 - first());
         require(
@@ -163,7 +163,7 @@ public final class Replay {
         entries.subList(0, dropped).clear();
     }
 
-    /** What was kept behind a snapshot was decided when it was installed; replay obeys and decides nothing anew. */
+    /** Keeps the entries that were kept when the snapshot was installed. Replay does not decide that again. */
     private void keep(@Nullable EntryId kept) {
         if (kept == null) {
             entries.clear();
@@ -171,26 +171,26 @@ public final class Replay {
         }
         require(
                 kept.index() > base.index(),
-                () -> "The journal keeps entries up to " + kept + " behind a snapshot at " + base + ".");
+                () -> "The journal keeps entries up to " + kept + " after a snapshot at " + base + ".");
         if (entries.isEmpty() || first() > kept.index() || end().index() < kept.index()) {
             entries.clear();
-            owed = kept.index();
+            missingUpTo = kept.index();
             return;
         }
         int end = (int) (kept.index() + 1 - first());
         EntryId held = entries.get(end - 1).id();
         require(
                 held.equals(kept),
-                () -> "The journal keeps " + kept + " behind a snapshot, but holds " + held + " there.");
+                () -> "The journal keeps " + kept + " after a snapshot, but holds " + held + " there.");
         entries.subList(end, entries.size()).clear();
         entries.subList(0, (int) Math.max(0, base.index() + 1 - first())).clear();
     }
 
     /**
-     * What stood between the base and the entries was deleted, since a later base made it needless: the journal must
-     * hold that one too.
+     * Whether the entries are not attached to the base. Those in between may have been deleted because a later base
+     * covers them, and the journal must then hold that base too.
      */
-    private boolean floats() {
+    private boolean detached() {
         return entries.isEmpty() || first() > base.index() + 1;
     }
 
@@ -202,12 +202,12 @@ public final class Replay {
         return entries.isEmpty() ? base : entries.get(entries.size() - 1).id();
     }
 
-    private static UUID same(String what, @Nullable UUID known, UUID told) {
+    private static UUID same(String what, @Nullable UUID known, UUID found) {
         require(
-                known == null || known.equals(told),
-                () -> "The journal speaks of the " + what + " " + told + ", and before that of " + known
+                known == null || known.equals(found),
+                () -> "The journal names the " + what + " " + found + ", but earlier records name " + known
                         + ": two journals are mixed.");
-        return told;
+        return found;
     }
 
     private static void require(boolean holds, Supplier<String> otherwise) {

@@ -1,8 +1,8 @@
 package io.murmuration.core.model;
 
 /**
- * What one node says to another. Every message can be lost, late, doubled, or stale by a restart; order is kept only
- * from one actor to one other. A request is judged by group and term alone; answers are counted only from a (node,
- * incarnation) among the voters of the counter's members.
+ * A message between nodes. Any message can be lost, delayed, duplicated, or stale after a restart. Order is preserved
+ * only between one pair of actors. A request is validated by group and term alone. A response counts only if its
+ * sender's node name and incarnation are those of a voter in the receiver's configuration.
  */
 public sealed interface Rpc permits ElectionRpc, LogRpc, SnapshotRpc, MachineRpc, ClientRpc, FoundingRpc, NodeRpc {}

@@ -2,40 +2,40 @@ package io.murmuration.core.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the leader says to an {@link Order}. */
+/** The leader's response to an admin request ({@link Order}). */
 public sealed interface Ruling {
     /**
-     * It is as was ordered; an entry that says so, and names the order, is committed.
+     * The request is complete: an entry that records its result and its id is committed.
      *
-     * @param members the members in force
+     * @param members the current configuration
      */
     record Settled(Members members) implements Ruling {}
 
     /**
-     * The leader sees this order for the first time, and does nothing before it is said again with this ticket.
+     * The request is new to this leader, which does nothing until it is repeated with this ticket.
      *
-     * @param ticket proof that the order is still wanted in this leadership
+     * @param ticket proves that the client still wants the request during this leadership
      */
     record StillWanted(Ticket ticket) implements Ruling {}
 
     /**
-     * It is being done. Said each time that the order is repeated.
+     * The request is in progress. Sent in response to each retry.
      *
-     * @param how what is being waited for, as a sentence
+     * @param how what the leader is waiting for, as a sentence
      */
     record Underway(String how) implements Ruling {}
 
     /**
-     * It will not be done, and nothing of it is left.
+     * The request is refused, and leaves no partial change.
      *
-     * @param why a full sentence with the way out
+     * @param why the problem and its remedy, in full sentences
      */
     record Declined(String why) implements Ruling {}
 
     /**
-     * This node does not lead. What it had begun may be finished by its successor.
+     * This node is not the leader. The next leader may finish a change that this node started.
      *
-     * @param leader the node that leads, if that is known
+     * @param leader the leader's node, or null if it is unknown
      */
     record NotLeader(@Nullable String leader) implements Ruling {}
 }

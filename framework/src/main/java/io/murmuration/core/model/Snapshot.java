@@ -6,20 +6,20 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * All that a Machine is at an index, in the form in which it is stored and sent (§7, thesis 5.1): "the snapshot's last
- * included index and term", the members in force there, the state, and what belongs to the state machine beyond the
- * user's state.
+ * A Machine's complete state at an index, in the form in which it is stored and sent (§7, thesis 5.1). It holds "the
+ * snapshot's last included index and term", the configuration, the application's state, the sessions, the log time and
+ * the outcome hash.
  *
  * @param group the group's random id: a snapshot of another group is never installed
  * @param last the last entry that is included
- * @param members the members in force at {@code last}
- * @param timeMillis the time that the log tells at {@code last}, milliseconds since 1970
- * @param elapsedMillis what has elapsed by then
- * @param clockMillis the leader's clock from which that goes on, milliseconds since 1970
- * @param shape under which {@code chain} was made ({@link Codec#replyShape}); 0 if under none or under several
- * @param chain the chained hash of the outcomes up to {@code last}, since the epoch of that index began
- * @param sessions the open sessions, the one that has been idle longest first
- * @param gone the sessions that were dropped last, the earliest first: where refusals are sent
+ * @param members the configuration at {@code last}
+ * @param timeMillis the log time at {@code last}, in milliseconds since 1970
+ * @param elapsedMillis the elapsed log time at {@code last}
+ * @param clockMillis the leader timestamp from which elapsed time continues, in milliseconds since 1970
+ * @param shape the reply shape under which {@code chain} was computed ({@link Codec#replyShape}); 0 if none or several
+ * @param chain the chained hash of the outcomes from the start of the hash epoch up to {@code last}
+ * @param sessions the open sessions, least recently used first
+ * @param gone the most recently dropped sessions, oldest first; kept so that their Gateways can be sent refusals
  * @param state the user's state, encoded
  */
 public record Snapshot(
@@ -46,11 +46,11 @@ public record Snapshot(
      * An open session (thesis 6.3).
      *
      * @param session its number
-     * @param life the life of its Gateway
-     * @param node the node on which that runs
-     * @param lowest its lowest unanswered serial
-     * @param usedMillis what had elapsed, by the log's time, when it was used last
-     * @param outcomes what is remembered, serials ascending
+     * @param life the id of the Gateway instance
+     * @param node the Gateway's node
+     * @param lowest its lowest unanswered sequence number
+     * @param usedMillis the elapsed log time at its last use
+     * @param outcomes its cached outcomes, by ascending sequence number
      */
     public record Session(long session, UUID life, String node, long lowest, long usedMillis, List<Outcome> outcomes) {
         /** Copies the list. */
@@ -63,8 +63,8 @@ public record Snapshot(
      * A session that was dropped.
      *
      * @param session its number
-     * @param life the life of its Gateway
-     * @param node the node on which that runs
+     * @param life the id of the Gateway instance
+     * @param node the Gateway's node
      */
     public record Gone(long session, UUID life, String node) {}
 }

@@ -1,40 +1,40 @@
 package io.murmuration.core.model;
 
 /**
- * How a snapshot travels (§7): offered by the leader's Log ({@link LogRpc.SnapshotOffer}), pulled by the follower from
- * the node that holds it.
+ * Messages that transfer a snapshot (§7). The leader's Log offers it ({@link LogRpc.SnapshotOffer}), and the follower
+ * pulls it from the node that holds it.
  */
 public sealed interface SnapshotRpc extends Rpc {
     /**
-     * Which snapshot: chunks of two are never mixed.
+     * Identifies a snapshot, so that chunks of different snapshots are never mixed.
      *
-     * @param holder the node, in this life of its disk, that holds it
+     * @param holder the name and incarnation of the node that holds it
      * @param index the last index that it includes
      * @param checksum the checksum over all its bytes
      */
     record SnapshotId(Peer holder, long index, long checksum) {}
 
     /**
-     * A snapshot that a node holds, durable.
+     * A snapshot that a node has stored durably.
      *
-     * @param id which one
+     * @param id its id
      * @param last the last entry that it includes
-     * @param size its bytes
+     * @param size its size in bytes
      */
     record Held(SnapshotId id, EntryId last, long size) {}
 
     /**
-     * A replica has lost its state and needs a snapshot to go on from. Who has none that reaches so far takes one.
-     * Asked again until it is answered.
+     * Requests a snapshot for a replica that has lost its state. A receiver that has none with this index takes one.
+     * Repeated until it is answered.
      *
      * @param index the snapshot must include this index
      */
     record SnapshotWanted(long index) implements SnapshotRpc {}
 
     /**
-     * The answer to {@link SnapshotWanted}.
+     * The response to {@link SnapshotWanted}.
      *
-     * @param snapshot what can be pulled here
+     * @param snapshot the snapshot that can be pulled from the sender
      */
     record SnapshotHeld(Held snapshot) implements SnapshotRpc {}
 
@@ -47,12 +47,12 @@ public sealed interface SnapshotRpc extends Rpc {
     record SnapshotPull(SnapshotId id, long offset) implements SnapshotRpc {}
 
     /**
-     * A piece of a snapshot.
+     * A chunk of a snapshot.
      *
      * @param id the snapshot
-     * @param offset where the bytes belong
+     * @param offset the chunk's offset in the snapshot
      * @param bytes the bytes
-     * @param last whether the snapshot ends with them
+     * @param last whether this is the last chunk
      */
     record SnapshotChunk(SnapshotId id, long offset, Blocks bytes, boolean last) implements SnapshotRpc {
         @Override
@@ -63,15 +63,15 @@ public sealed interface SnapshotRpc extends Rpc {
     }
 
     /**
-     * All of a snapshot has come and is being installed: its holder, if it leads, must keep the log behind it until
-     * then. Said each election time-out.
+     * The follower has received the whole snapshot and is installing it. If the holder is the leader, it must keep the
+     * log after the snapshot until then. Repeated every election timeout.
      *
      * @param id the snapshot
      */
     record SnapshotArrived(SnapshotId id) implements SnapshotRpc {}
 
     /**
-     * The holder no longer has that snapshot: start again with a new offer, at 0.
+     * The holder no longer has the snapshot. The follower must start again at offset 0 with a new offer.
      *
      * @param id the snapshot that was asked for
      */

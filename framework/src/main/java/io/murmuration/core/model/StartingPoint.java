@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * From where a replica goes on, given what its journal and its newest snapshot say. A snapshot that the log does not
- * cover is adopted: it was taken, or pulled, and became durable before the record that says so.
+ * The state from which a replica starts, derived from its journal and its newest snapshot. A snapshot that the log does
+ * not cover is adopted: it was taken or pulled, and became durable before the journal record about it.
  *
- * @param recovered what Election and Log start from
+ * @param recovered the initial state of Election and Log
  * @param state where the Machine starts
- * @param records what is to be made durable before anything else, so that the next replay says the same; may be empty
+ * @param records the records to make durable first, so that the next replay gives the same result; may be empty
  */
 public record StartingPoint(Recovered recovered, State state, List<StoreRecord> records) {
     /** Where a Machine starts. */
@@ -22,7 +22,7 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
         INITIAL,
         /** In the state of the newest snapshot. */
         SNAPSHOT,
-        /** Without a state: what the log rests on is lost, and another member must give it. */
+        /** Without a state: the snapshot on which the log is based is lost, and another member must supply one. */
         LOST
     }
 
@@ -32,14 +32,14 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
     }
 
     /**
-     * Decides.
+     * Reconciles the journal with the newest snapshot.
      *
-     * @param journal what the journal says
-     * @param last the last entry that the newest snapshot includes which this node, in this life of its disk, has and
-     *     can read; {@link EntryId#NONE} if there is none
-     * @param members the members in force there
-     * @return from where to go on
-     * @throws InvariantViolation if the two speak of different histories
+     * @param journal the state recovered from the journal
+     * @param last the last entry of the newest readable snapshot of this incarnation; {@link EntryId#NONE} if there is
+     *     none
+     * @param members the configuration at {@code last}
+     * @return the starting point
+     * @throws InvariantViolation if the journal and the snapshot belong to different histories
      */
     public static StartingPoint of(Recovered journal, EntryId last, Members members) {
         EntryId base = journal.base();
@@ -51,8 +51,8 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
             return new StartingPoint(journal, State.SNAPSHOT, List.of());
         }
         if (last.index() == base.index()) {
-            throw new InvariantViolation("The newest snapshot ends with " + last + ", but the journal's prefix with "
-                    + base + ": two histories are mixed.");
+            throw new InvariantViolation("The newest snapshot ends with " + last + ", but the journal's prefix"
+                    + " ends with " + base + ": two histories are mixed.");
         }
         if (last.index() <= journal.commit()) {
             throw new InvariantViolation("The newest snapshot ends with " + last
@@ -62,9 +62,9 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
     }
 
     /**
-     * What is here is not to be trusted: another member must give the state.
+     * Ignores the local state, which is not trusted. Another member must supply the state.
      *
-     * @param journal what the journal says
+     * @param journal the state recovered from the journal
      * @return a starting point without a state
      */
     public static StartingPoint withoutState(Recovered journal) {
@@ -80,7 +80,10 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
         return position < entries.size() && entries.get((int) position).id().equals(last);
     }
 
-    /** What the log holds instead is not committed. F1: no term in the log without a ballot. */
+    /**
+     * Replaces the log, whose conflicting entries are uncommitted. By fence rule F1, the ballot must be stored before
+     * the log reaches its term.
+     */
     private static StartingPoint adopted(Recovered journal, EntryId last, Members members) {
         List<StoreRecord> records = new ArrayList<>();
         Ballot ballot = journal.ballot();
@@ -89,8 +92,8 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
             records.add(new BallotCast(ballot));
         }
         Base base = new Base(
-                Objects.requireNonNull(journal.group(), "Who has a snapshot belongs to a group."),
-                Objects.requireNonNull(journal.incarnation(), "A founded replica has an incarnation."),
+                Objects.requireNonNull(journal.group(), "A replica with a snapshot must belong to a group."),
+                Objects.requireNonNull(journal.incarnation(), "A bootstrapped replica must have an incarnation."),
                 journal.founded(),
                 members,
                 ballot,

@@ -5,15 +5,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica makes durable, one record an event of its journal, in the order in which it was handed over. Records
- * carry absolute indices, so that replay can start at any record whose predecessors were deleted after a
- * {@link PrefixDropped}.
+ * A record in a replica's journal. Each is stored as one event, in the order of submission. Records carry absolute
+ * indices, so that replay can start at any record whose predecessors were deleted after a {@link PrefixDropped}.
  */
 public sealed interface StoreRecord {
     /**
-     * The first record of all: this node has drawn its incarnation and says so to those who found the group.
+     * The first record of a journal. It stores the node's incarnation before that is reported to the nodes that
+     * bootstrap the group.
      *
-     * @param incarnation the random id of this life of the node's disk
+     * @param incarnation the randomly chosen incarnation
      */
     record Prepared(UUID incarnation) implements StoreRecord {}
 
@@ -21,27 +21,27 @@ public sealed interface StoreRecord {
      * The group exists, with these members at index 0.
      *
      * @param group the group's random id
-     * @param members the founders with the incarnations that they had prepared
+     * @param members the initial members, with the incarnations that they had prepared
      */
     record Founded(UUID group, Members members) implements StoreRecord {}
 
     /**
      * Term and vote (figure 2), always together.
      *
-     * @param ballot the ballot as it is from now on
+     * @param ballot the new ballot
      */
     record BallotCast(Ballot ballot) implements StoreRecord {}
 
     /**
-     * The log from the first of these entries on is exactly these entries: what stood there before is replaced.
+     * Appends entries, replacing any existing entries from the first one's index on.
      *
-     * @param entries at least one, their indices without a gap
+     * @param entries at least one, with consecutive indices
      */
     record EntriesAppended(List<Entry> entries) implements StoreRecord {
-        /** Checks that there is an entry; that they follow each other is {@link Replay}'s business. */
+        /** Checks that there is an entry. {@link Replay} checks that the entries are consecutive. */
         public EntriesAppended {
             if (entries.isEmpty()) {
-                throw new IllegalArgumentException("A record of appended entries has at least one entry.");
+                throw new IllegalArgumentException("A record of appended entries must have at least one entry.");
             }
             entries = List.copyOf(entries);
         }
@@ -66,13 +66,13 @@ public sealed interface StoreRecord {
     }
 
     /**
-     * All that replay needs when older records are gone.
+     * The state that replay needs once older records are deleted.
      *
      * @param group the group's random id
      * @param incarnation this node's own incarnation
-     * @param founded the members at index 0: who joins later, or has forgotten that it founded the group, may ask
-     *     anybody
-     * @param members the members in force at {@code last}
+     * @param founded the initial members, at index 0; kept so that any member can give them to a node that joins later
+     *     or has lost its record of the bootstrap
+     * @param members the configuration at {@code last}
      * @param ballot the ballot at this point of the journal; the Store fills it in
      * @param last the last entry that the snapshot includes
      */
@@ -81,15 +81,15 @@ public sealed interface StoreRecord {
     /**
      * Entries up to {@code base.last} are in a durable snapshot of this node and no longer needed here.
      *
-     * @param base what replay starts from
+     * @param base the starting point for replay
      */
     record PrefixDropped(Base base) implements StoreRecord {}
 
     /**
      * A snapshot from another node has replaced the log up to {@code base.last}.
      *
-     * @param base what replay starts from
-     * @param kept the last entry kept behind the snapshot, or null if none is; replay obeys it and compares nothing
+     * @param base the starting point for replay
+     * @param kept the last entry kept after the snapshot, or null if none is; replay follows this decision
      */
     record SnapshotInstalled(Base base, @Nullable EntryId kept) implements StoreRecord {}
 
@@ -101,7 +101,7 @@ public sealed interface StoreRecord {
     record CommitNoted(long index) implements StoreRecord {}
 
     /**
-     * The known leaderships. Repeated before each base, so that it never keeps old records from being deleted.
+     * The known leaderships. Repeated before each base, so that an old copy never blocks the deletion of records.
      *
      * @param lineage all of them
      */

@@ -1,18 +1,18 @@
 package io.murmuration.core.model;
 
 /**
- * What a leader gives for an order that it sees for the first time. It begins nothing until the order is said again
- * with the ticket: a copy that arrives late, of an order that nobody waits for any more, is never said again.
+ * A token that a leader issues for an admin request that is new to it. The leader starts only when the request returns
+ * with the ticket, so a delayed copy of an abandoned request has no effect.
  *
- * @param term the term that is led
- * @param number the leader's count of tickets in that term
+ * @param term the leader's term
+ * @param number the ticket's number within that term
  */
 public record Ticket(long term, long number) {
     /**
-     * Whether this was given after another one.
+     * Whether this ticket was issued after another one.
      *
-     * @param other another ticket for the same order
-     * @return true if it is of a later leadership, or of the same one and later
+     * @param other another ticket for the same request
+     * @return true if it has a later term, or the same term and a higher number
      */
     public boolean after(Ticket other) {
         return term > other.term || (term == other.term && number > other.number);

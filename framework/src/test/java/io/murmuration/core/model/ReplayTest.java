@@ -109,7 +109,7 @@ class ReplayTest {
     void refusesAGap() {
         assertThatThrownBy(() -> replayed(ballot(1), appended(1, 2, 1), appended(4, 4, 1)))
                 .isInstanceOf(InvariantViolation.class)
-                .hasMessageContaining("goes on at index 4 after 2@1");
+                .hasMessageContaining("continues at index 4 after 2@1");
         assertThatThrownBy(() -> replayed(ballot(1), new EntriesAppended(List.of(entry(1, 1), entry(3, 1)))))
                 .isInstanceOf(InvariantViolation.class);
     }
@@ -198,7 +198,7 @@ class ReplayTest {
 
         assertThatThrownBy(() -> replayed(ballot(2), entries, new PrefixDropped(base(6, 2, new Ballot(2, null)))))
                 .isInstanceOf(InvariantViolation.class)
-                .hasMessageContaining("reach from 1 to 5@2");
+                .hasMessageContaining("range from 1 to 5@2");
         assertThatThrownBy(() -> replayed(ballot(2), entries, new PrefixDropped(base(4, 1, new Ballot(2, null)))))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("another entry");
@@ -208,7 +208,7 @@ class ReplayTest {
                         new PrefixDropped(base(4, 2, new Ballot(2, null))),
                         new PrefixDropped(base(3, 2, new Ballot(2, null)))))
                 .isInstanceOf(InvariantViolation.class)
-                .hasMessageContaining("falls");
+                .hasMessageContaining("moves backwards");
         assertThatThrownBy(() -> replayed(appended(8, 9, 2), new PrefixDropped(base(4, 2, new Ballot(2, null)))))
                 .isInstanceOf(InvariantViolation.class);
     }
