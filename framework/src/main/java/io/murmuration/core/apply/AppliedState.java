@@ -18,8 +18,8 @@ import io.murmuration.machine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is replicated: what a {@link Machine} is at an index, the same on every node, and how an entry changes it
- * (§5.3, §8); mutable, on the hot path. Who is answered, and when, is the Machine's business.
+ * Holds the replicated state of a {@link Machine} and applies entries to it (§5.3, §8). At a given index, it is the
+ * same on every node. The Machine decides which clients are answered, and when. Not thread-safe; on the hot path.
  *
  * @param <S> the type of the state
  */
@@ -37,8 +37,8 @@ final class AppliedState<S> {
     private Members members;
     private Sessions sessions;
 
-    /** What a command came to, and the digest of it that is the same wherever it is folded alike. */
-    private record CarriedOut(Reply reply, Kind kind, long digest) {}
+    /** A command's outcome, with a digest that is equal on all replicas that have not diverged. */
+    private record CommandResult(Reply reply, Kind kind, long digest) {}
 
     /** The initial state, at index 0. */
     AppliedState(Blueprint<S> blueprint, Members base, S initial) {
@@ -53,7 +53,7 @@ final class AppliedState<S> {
         this.sessions = new Sessions(bounds);
     }
 
-    /** Becomes what a snapshot holds. */
+    /** Replaces the state with a snapshot's. */
     void restore(Image<?> image) {
         state = stateOf(image);
         applied = image.last();
@@ -64,7 +64,7 @@ final class AppliedState<S> {
         sessions = new Sessions(bounds, image.sessions(), image.time().elapsedMillis());
     }
 
-    @SuppressWarnings("unchecked") // a snapshot is installed only in the group by which it was taken, so S is S
+    @SuppressWarnings("unchecked") // a snapshot is installed only in the group that took it
     private S stateOf(Image<?> image) {
         return (S) image.state();
     }
@@ -93,7 +93,7 @@ final class AppliedState<S> {
         return chain.value();
     }
 
-    /** What members compare, or null while the chain was not made under this node's shape alone. */
+    /** The hash that members compare, or null if part of the chain was computed under another reply shape. */
     @Nullable
     OutcomeHash hash() {
         return chain.shape() == OutcomeChain.MIXED
@@ -110,10 +110,10 @@ final class AppliedState<S> {
     }
 
     /**
-     * Folds the next entry.
+     * Applies the next entry.
      *
-     * @param answers who is told, or null if another node tells them
-     * @throws FoldFailed if it cannot be folded; the replica must stop then
+     * @param answers collects the replies, or null if another node sends them
+     * @throws FoldFailed if the entry cannot be applied; the replica must then stop
      */
     void fold(Entry entry, @Nullable ReplyBatcher answers) {
         LogTime now = time.at(entry.timeMillis());
@@ -147,10 +147,10 @@ final class AppliedState<S> {
     private void propose(EntryId id, LogTime now, Payload.Proposed proposed, @Nullable ReplyBatcher answers) {
         Outcome outcome = sessions.answered(proposed);
         if (outcome == null) {
-            CarriedOut carriedOut = carryOut(id, now, proposed, answers);
-            outcome = new Outcome(proposed.serial(), id.index(), carriedOut.reply());
+            CommandResult executed = applyCommand(id, now, proposed, answers);
+            outcome = new Outcome(proposed.serial(), id.index(), executed.reply());
             sessions.remember(proposed.session(), outcome);
-            chain.add(id, now, carriedOut.kind(), carriedOut.digest());
+            chain.add(id, now, executed.kind(), executed.digest());
         } else {
             chain.add(id, now, Kind.answered(outcome.reply()), 0);
         }
@@ -160,7 +160,8 @@ final class AppliedState<S> {
         }
     }
 
-    private CarriedOut carryOut(EntryId id, LogTime now, Payload.Proposed proposed, @Nullable ReplyBatcher answers) {
+    private CommandResult applyCommand(
+            EntryId id, LogTime now, Payload.Proposed proposed, @Nullable ReplyBatcher answers) {
         Meta meta = now.meta(id.index(), id.term());
         Command<?> command = decode(proposed, meta);
         String name = command.getClass().getName();
@@ -169,21 +170,21 @@ final class AppliedState<S> {
             result = machine.apply(state, command, meta);
         } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
             throw fatal; // ends the process
-        } catch (Throwable thrown) { // also what Kotlin, Scala and Lombok let through: checked exceptions, any Error
+        } catch (Throwable thrown) { // includes the checked exceptions of Kotlin, Scala and Lombok, and other Errors
             throw new FoldFailed(group, meta.index(), name, "could not be folded", thrown);
         }
         state = result.state();
-        CarriedOut carriedOut = outcome(result, name, meta, answers);
-        history.add(id, now, proposed.command(), carriedOut.reply());
-        return carriedOut;
+        CommandResult executed = outcome(result, name, meta, answers);
+        history.add(id, now, proposed.command(), executed.reply());
+        return executed;
     }
 
-    private CarriedOut outcome(Applied<S, ?> result, String name, Meta meta, @Nullable ReplyBatcher answers) {
+    private CommandResult outcome(Applied<S, ?> result, String name, Meta meta, @Nullable ReplyBatcher answers) {
         if (result.reason() != null) {
             return withoutDigest(ReplyLimits.declined(result.reason()));
         }
         if (result.reply() == null) {
-            // Whoever looks up what is not there replies so: no reason for every replica to stop for good.
+            // A lookup of a missing key easily returns null. That must not stop every replica permanently.
             Reply.Unencodable none = ReplyLimits.none(name);
             if (answers != null) {
                 answers.lost(meta.index(), name, new NullPointerException(none.why()));
@@ -204,7 +205,7 @@ final class AppliedState<S> {
      * A reply that fails verification is hashed like one that passes. The verdict may depend on the order of a hash
      * collection, which differs between replicas that have not diverged.
      */
-    private CarriedOut encoded(Object value, String command, Meta meta, @Nullable ReplyBatcher answers) {
+    private CommandResult encoded(Object value, String command, Meta meta, @Nullable ReplyBatcher answers) {
         try {
             return hashed(value, codec.encode(value), command);
         } catch (Codec.CodecException e) {
@@ -212,25 +213,26 @@ final class AppliedState<S> {
             if (refused == null) {
                 throw e;
             }
-            CarriedOut unverified = hashed(value, refused, command);
+            CommandResult unverified = hashed(value, refused, command);
             if (answers != null) {
                 answers.lost(meta.index(), command, e);
             }
-            return new CarriedOut(ReplyLimits.unencodable(command, e.path()), unverified.kind(), unverified.digest());
+            return new CommandResult(
+                    ReplyLimits.unencodable(command, e.path()), unverified.kind(), unverified.digest());
         }
     }
 
-    private CarriedOut hashed(Object value, Encoded encoded, String command) {
+    private CommandResult hashed(Object value, Encoded encoded, String command) {
         Reply reply = ReplyLimits.replied(encoded, command);
         return reply instanceof Reply.Unencodable tooLarge
                 ? withoutDigest(tooLarge)
-                : new CarriedOut(
+                : new CommandResult(
                         reply, Kind.REPLIED, chain.digest(encoded.manifest(), codec.canonical(value, encoded)));
     }
 
-    /** Words are for people, and may change from version to version: that it was said is compared, and not how. */
-    private static CarriedOut withoutDigest(Reply reply) {
-        return new CarriedOut(reply, Kind.carriedOut(reply), 0);
+    /** Hashes only the kind of outcome, because an application may reword its rejections between versions. */
+    private static CommandResult withoutDigest(Reply reply) {
+        return new CommandResult(reply, Kind.carriedOut(reply), 0);
     }
 
     private Command<?> decode(Payload.Proposed proposed, Meta meta) {
@@ -249,6 +251,6 @@ final class AppliedState<S> {
                 meta.index(),
                 manifest,
                 "could not be folded",
-                new IllegalArgumentException("what was decoded is not a Command"));
+                new IllegalArgumentException("the decoded value is not a Command"));
     }
 }

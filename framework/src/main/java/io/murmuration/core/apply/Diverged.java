@@ -1,9 +1,9 @@
 package io.murmuration.core.apply;
 
 /**
- * This replica has folded otherwise than a majority of the voters: what it holds is not what the group holds. It stops;
- * an answer from such a state would be wrong, and a leader's would be believed. A fold is not deterministic, or memory
- * or disk of this node is damaged.
+ * Signals that this replica's outcomes differ from those of a majority of the voters. The replica stops, because it
+ * would return wrong results, and as leader it would return them to clients. The cause is a nondeterministic fold, or
+ * corrupt memory or disk on this node.
  */
 public final class Diverged extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -12,11 +12,11 @@ public final class Diverged extends RuntimeException {
     private final long index;
 
     /**
-     * Says where and what.
+     * Creates the exception.
      *
      * @param group the group's name
-     * @param index the index at which it was seen
-     * @param message a full sentence with the evidence and the way out
+     * @param index the index at which the divergence was detected
+     * @param message the evidence and the remedy, in full sentences
      */
     Diverged(String group, long index, String message) {
         super(message);
@@ -25,7 +25,7 @@ public final class Diverged extends RuntimeException {
     }
 
     /**
-     * Whose state.
+     * The affected group.
      *
      * @return the group's name
      */
@@ -34,7 +34,7 @@ public final class Diverged extends RuntimeException {
     }
 
     /**
-     * Where it was seen; it came about at this index or before.
+     * The index at which the divergence was detected. It began at or before this index.
      *
      * @return an index
      */

@@ -14,23 +14,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this replica has folded what the group has folded; mutable. Each member reports what its outcomes hash to at
- * the same indices, to all others; each judges itself alone, the leader like any other. Who differs from what a
- * majority of the voters reported stops; while no value has a majority, nobody stops. A report may be lost: the next
- * one of the epoch says as much, since values are chained.
+ * Detects whether this replica has diverged from its group. Each member sends the hash of its outcomes to all others at
+ * the same indices. Each replica, including the leader, checks only itself, and stops if its hash differs from that of
+ * a majority of the voters. If no hash has a majority, no replica stops. Hashes are chained, so the next report in the
+ * same epoch covers a lost one. Not thread-safe.
  *
- * <p>Only values of one shape are compared. While versions of the application are mixed, it is still the majority of
- * all voters that counts: who is of a shape that no majority shares is never stopped.
+ * <p>Only hashes of the same reply shape are compared. While application versions are mixed, the majority is still
+ * counted over all voters, so a replica whose shape no majority shares is never stopped.
  *
- * <p>Bounds: {@link #OWN_MAX} indices of its own, {@link #AHEAD_MAX} indices that it has not applied yet,
+ * <p>Bounds: {@link #OWN_MAX} applied indices, {@link #AHEAD_MAX} indices that are not applied yet, and
  * {@link #REPORTS_MAX} reports for each.
  */
 final class DivergenceDetector {
-    /** So many of its own values are remembered: reports for earlier ones come too late. */
+    /** The number of this replica's hashes that are kept. Reports for earlier indices are ignored. */
     static final int OWN_MAX = 16;
-    /** So many indices that are not applied here yet are remembered, the lowest ones: they are reached first. */
+    /** The number of unapplied indices for which reports are kept. The lowest are kept, as they are reached first. */
     static final int AHEAD_MAX = 64;
-    /** More members than any group has, and some that were. */
+    /** Exceeds the size of any group, with room for former members. */
     static final int REPORTS_MAX = 32;
 
     private final String group;
@@ -44,10 +44,10 @@ final class DivergenceDetector {
     private boolean anyAgreed;
     private boolean warned;
 
-    /** What was reported of one index. */
+    /** The hashes reported for one index. */
     private static final class Round {
         final Map<Peer, Long> values = new TreeMap<>();
-        /** The members in force there; null while it is not applied here. */
+        /** The configuration at that index; null until this replica has applied it. */
         @Nullable
         Members members;
 
@@ -62,23 +62,23 @@ final class DivergenceDetector {
         this.epochEntries = blueprint.settings().epochEntries();
     }
 
-    /** The state is one at this index, from a snapshot: what was said of an earlier one concerns nobody. */
+    /** The state was restored from a snapshot at this index. Discards the reports up to it. */
     void restored(long index) {
         passed(index);
         origin = index;
         anyAgreed = false;
     }
 
-    /** This replica has no value for an index that it has applied: it neither judges there nor is judged. */
+    /** Skips an applied index for which this replica has no comparable hash. */
     void passed(long index) {
         rounds.headMap(index, true).clear();
         reached = index;
     }
 
     /**
-     * This replica has applied an index.
+     * Records this replica's hash at an index that it has applied.
      *
-     * @return why it must stop, or null
+     * @return the reason why it must stop, or null
      */
     @Nullable
     Diverged own(OutcomeHash hash, Members members, List<Effect> out) {
@@ -96,9 +96,9 @@ final class DivergenceDetector {
     }
 
     /**
-     * A member reports.
+     * Records another member's hash.
      *
-     * @return why this replica must stop, or null
+     * @return the reason why this replica must stop, or null
      */
     @Nullable
     Diverged reported(Peer from, OutcomeHash hash, List<Effect> out) {
@@ -117,7 +117,7 @@ final class DivergenceDetector {
         return round.members == null ? null : judge(index, round, round.members, out);
     }
 
-    /** Whether a report for an index of which nothing was heard is kept. */
+    /** Whether to keep the first report for an index. May evict the highest unapplied index. */
     private boolean makeRoom(long index) {
         if (index <= reached) {
             return false;
@@ -153,7 +153,7 @@ final class DivergenceDetector {
         return null;
     }
 
-    /** No report for it is expected any more. Who is missing must not hide that the others differ. */
+    /** Warns if an evicted round has conflicting hashes, so that a missing report cannot hide a divergence. */
     private void leave(Map.Entry<Long, Round> oldest, List<Effect> out) {
         Round round = oldest.getValue();
         if (!round.settled && round.values.values().stream().distinct().count() > 1) {
@@ -169,45 +169,50 @@ final class DivergenceDetector {
         warned = true;
         out.add(new Effect.Warn(String.format(
                 Locale.ROOT,
-                "The members of group %s have folded differently %s, and no value is that of a majority,"
-                        + " so nobody knows who is right and nobody stops: %s. %s",
+                "The members of group %s have diverged %s. No outcome hash has a majority, so the correct state is"
+                        + " unknown and no replica stops (%s). %s",
                 group,
                 where(index),
                 values(round),
-                "Compare their states; a fold is not deterministic: look for the iteration order of hash collections,"
-                        + " clocks and randomness in it.")));
+                "A fold is not deterministic. Compare the members' states, and check the folds for clocks, randomness"
+                        + " and the iteration order of hash collections.")));
     }
 
     private Diverged diverged(long index, long majority, Round round) {
         String sentence = String.format(
                 Locale.ROOT,
-                "This replica of group %s has folded otherwise than a majority %s: its outcomes hash to %016x, those"
+                "This replica of group %s has diverged from the majority %s: its outcomes hash to %016x, those"
                         + " of the majority to %016x (%s). %s",
                 group,
                 where(index),
                 round.own,
                 majority,
                 values(round),
-                "What it holds is not what the group holds, so it stops. A fold is not deterministic: look for the"
-                        + " iteration order of hash collections, clocks and randomness in it; mend it and seed this"
-                        + " replica anew from another member. If the fold is sound, look at this node's memory and"
-                        + " disk.");
+                "It stops because its state differs from the group's. Check the folds for clocks, randomness and the"
+                        + " iteration order of hash collections. Deploy the fix, then call Replica.reseed() on this"
+                        + " replica to copy another member's state. If the folds are deterministic, check this node's"
+                        + " memory and disk.");
         return new Diverged(group, index, sentence);
     }
 
-    /** Values hash what came since their epoch began, so a difference is never older than that. */
+    /** Describes the range in which the divergence began. A hash covers only its epoch, which bounds the range. */
     private String where(long index) {
         long epoch = (index - 1) / epochEntries * epochEntries;
         if (anyAgreed && agreed >= epoch && agreed < index) {
-            return String.format(Locale.ROOT, "after index %,d, where they agreed, and by index %,d", agreed, index);
+            return String.format(
+                    Locale.ROOT,
+                    "after index %,d, where the hashes matched, and at or before index %,d",
+                    agreed,
+                    index);
         }
         String range = String.format(
-                Locale.ROOT, "after index %,d, where all begin to compare anew, and by index %,d", epoch, index);
+                Locale.ROOT, "after index %,d, where the hash chain starts, and at or before index %,d", epoch, index);
         return origin <= epoch
                 ? range
                 : String.format(
                         Locale.ROOT,
-                        "%s (this replica started at index %,d and took over from a snapshot what came up to there)",
+                        "%s (this replica started at index %,d from a snapshot, which supplied the hash up to that"
+                                + " index)",
                         range,
                         origin);
     }

@@ -4,19 +4,19 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 
-/** What a {@link Machine} wants done, in order. */
+/** An action that a {@link Machine} asks its actor to perform. Effects must be performed in order. */
 public sealed interface Effect {
     /**
      * Performs this effect.
      *
-     * @param port who performs it
+     * @param port the port that performs it
      */
     void to(Port port);
 
     /**
      * The Machine has started.
      *
-     * @param index how far its state reaches
+     * @param index the last index that its state includes
      */
     record Ready(long index) implements Effect {
         @Override
@@ -26,7 +26,7 @@ public sealed interface Effect {
     }
 
     /**
-     * More may be sent.
+     * Reports progress to Log, which may then send more entries.
      *
      * @param index the last applied index
      */
@@ -38,10 +38,10 @@ public sealed interface Effect {
     }
 
     /**
-     * A Gateway is told.
+     * Sends a response to a Gateway.
      *
-     * @param node the node on which it runs
-     * @param message what it is told
+     * @param node the Gateway's node
+     * @param message the response
      */
     record Answer(String node, ClientRpc message) implements Effect {
         @Override
@@ -51,11 +51,11 @@ public sealed interface Effect {
     }
 
     /**
-     * A read is due.
+     * Serves a read whose index has been applied.
      *
-     * @param reader who reads
+     * @param reader the read to run
      * @param state the state
-     * @param applied the index that it is at
+     * @param applied the last index that the state includes
      */
     record Serve(Reader reader, Object state, long applied) implements Effect {
         @Override
@@ -65,11 +65,11 @@ public sealed interface Effect {
     }
 
     /**
-     * A watcher is told.
+     * Sends a response to a watcher.
      *
-     * @param watcher who
-     * @param number the number of its question
-     * @param told what
+     * @param watcher the watcher
+     * @param number the request's number
+     * @param told the response
      */
     record Watched(Watcher watcher, long number, Told told) implements Effect {
         @Override
@@ -78,7 +78,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Committed entries wait; let the mailbox be seen first. */
+    /** Schedules the next slice of committed entries after the messages that are already in the mailbox. */
     record Continue() implements Effect {
         @Override
         public void to(Port port) {
@@ -87,7 +87,7 @@ public sealed interface Effect {
     }
 
     /**
-     * The Machine is alive.
+     * Responds to a health probe.
      *
      * @param applied the last applied index
      */
@@ -99,11 +99,11 @@ public sealed interface Effect {
     }
 
     /**
-     * A command took effect, but its reply is lost. Said by the node that answers only.
+     * Reports that a command took effect but its reply is lost. Emitted only on the node that answers the client.
      *
      * @param index the index of the command
      * @param command its class
-     * @param cause what the codec threw
+     * @param cause the codec's exception
      */
     record ReplyLost(long index, String command, Throwable cause) implements Effect {
         @Override
@@ -113,11 +113,11 @@ public sealed interface Effect {
     }
 
     /**
-     * A snapshot is to be made of this: encoded and stored elsewhere, while folding goes on. Answered by
-     * {@link Machine#snapshotEnded}, or by {@link Machine#snapshotNeedsPause} if the state is mutable; until then there
-     * is no other.
+     * Encodes and stores a snapshot in the background while the Machine continues to apply entries. No other snapshot
+     * starts until {@link Machine#snapshotEnded} is called, or {@link Machine#snapshotNeedsPause} if the state is
+     * mutable.
      *
-     * @param image all that the Machine is at its index
+     * @param image the Machine's complete state
      */
     record Take(Image<?> image) implements Effect {
         @Override
@@ -127,9 +127,10 @@ public sealed interface Effect {
     }
 
     /**
-     * As {@link Take}, but nothing is folded until {@link Machine#snapshotEncoded} or {@link Machine#snapshotEnded}.
+     * Like {@link Take}, but no entry is applied until {@link Machine#snapshotEncoded} or
+     * {@link Machine#snapshotEnded}.
      *
-     * @param image all that the Machine is at its index
+     * @param image the Machine's complete state
      */
     record TakePaused(Image<?> image) implements Effect {
         @Override
@@ -139,10 +140,10 @@ public sealed interface Effect {
     }
 
     /**
-     * The Machines of all other members are told what this one's outcomes hash to.
+     * Sends this replica's outcome hash to the Machines of all other members.
      *
-     * @param hash what they hash to, and where
-     * @param members the members in force there
+     * @param hash the hash and its index
+     * @param members the configuration at that index
      */
     record Report(OutcomeHash hash, Members members) implements Effect {
         @Override
@@ -152,9 +153,9 @@ public sealed interface Effect {
     }
 
     /**
-     * The operator is told.
+     * Logs a warning for the operator.
      *
-     * @param sentence what and what to do
+     * @param sentence the problem and its remedy
      */
     record Warn(String sentence) implements Effect {
         @Override
@@ -164,7 +165,7 @@ public sealed interface Effect {
     }
 
     /**
-     * This replica must not go on. The last effect of all.
+     * Stops this replica. Always the last effect.
      *
      * @param cause a {@link FoldFailed} or a {@link Diverged}
      */

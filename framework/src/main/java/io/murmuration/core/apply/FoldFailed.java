@@ -3,8 +3,8 @@ package io.murmuration.core.apply;
 import io.murmuration.core.model.Codec;
 
 /**
- * A committed command cannot be folded on this node: it cannot be decoded, or its fold threw. The replica that sees it
- * stops; the entry is never skipped, since a replica that skips what others carry out is no replica any more.
+ * Signals that this node cannot apply a committed command, because it cannot be decoded or its fold threw. The replica
+ * stops. It never skips the entry, because it would then diverge from the replicas that applied it.
  */
 public final class FoldFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -14,32 +14,33 @@ public final class FoldFailed extends RuntimeException {
     private final String command;
 
     /**
-     * Says where and what.
+     * Creates the exception.
      *
      * @param group the group's name
      * @param index the entry's index
      * @param command the class of the command, or the manifest under which it was encoded
-     * @param what what went wrong, as the middle of a sentence
-     * @param cause what was thrown
+     * @param what the failure, as a predicate such as "could not be decoded"
+     * @param cause the exception that was thrown
      */
     FoldFailed(String group, long index, String command, String what, Throwable cause) {
         super(
-                "Group " + group + ": the command " + command + " at index " + index + " " + what + ": " + words(cause)
+                "Group " + group + ": the command " + command + " at index " + index + " " + what + ": "
+                        + describe(cause)
                         + ". A committed entry is never skipped, so this replica stops;"
-                        + " deploy a version that can fold it.",
+                        + " deploy a version that can apply it.",
                 cause);
         this.group = group;
         this.index = index;
         this.command = command;
     }
 
-    private static String words(Throwable cause) {
-        String words = cause instanceof Codec.CodecException ? String.valueOf(cause.getMessage()) : cause.toString();
-        return words.endsWith(".") ? words.substring(0, words.length() - 1) : words;
+    private static String describe(Throwable cause) {
+        String text = cause instanceof Codec.CodecException ? String.valueOf(cause.getMessage()) : cause.toString();
+        return text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
     }
 
     /**
-     * Whose command.
+     * The affected group.
      *
      * @return the group's name
      */
@@ -48,7 +49,7 @@ public final class FoldFailed extends RuntimeException {
     }
 
     /**
-     * Which entry.
+     * The entry that failed.
      *
      * @return its index
      */
@@ -57,7 +58,7 @@ public final class FoldFailed extends RuntimeException {
     }
 
     /**
-     * Which command.
+     * The command that failed.
      *
      * @return its class, or the manifest under which it was encoded
      */

@@ -14,47 +14,48 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * All that a {@link Machine} is between two entries, decoded (§7, thesis 5.1). A value: taking it costs a copy of the
- * table of sessions and a reference to the state, so that folding goes on while it is encoded elsewhere.
+ * The complete, decoded state of a {@link Machine} between two entries (§7, thesis 5.1). Taking an image copies the
+ * session table and only references the application's state, so entries can be applied while another thread encodes it.
  *
  * @param last the last entry that is included
- * @param members the members in force there
- * @param time the time that the log tells there
- * @param shape under which {@code chain} was made ({@link Codec#replyShape}); 0 if under none or under several
- * @param chain what the outcomes up to there hash to, since the epoch of that index began
- * @param sessions who asked what, and what was answered
+ * @param members the configuration at that index
+ * @param time the log time at that index
+ * @param shape the reply shape under which {@code chain} was computed ({@link Codec#replyShape}); 0 if none or several
+ * @param chain the chained hash of the outcomes from the start of the hash epoch up to that index
+ * @param sessions the sessions and their cached replies
  * @param state the user's state; if it is mutable, valid only until the next entry is applied
  * @param <S> the type of the state
  */
 public record Image<S>(
         EntryId last, Members members, LogTime time, long shape, long chain, Sessions.Table sessions, S state) {
-    /** Checks that nothing is missing. */
+    /** Rejects null components. */
     public Image {
         Objects.requireNonNull(last);
         Objects.requireNonNull(state);
     }
 
     /**
-     * The form in which it is stored and sent. May take long; on any thread.
+     * Encodes the image for storage and transfer. May be slow, and may run on any thread.
      *
      * @param group the group's id
      * @param codec encodes the state
-     * @param bytesMax the most bytes that the state may have
+     * @param bytesMax the maximum size of the encoded state
      * @return the snapshot
-     * @throws Codec.CodecException if no serializer takes the state, or it has more bytes
+     * @throws Codec.CodecException if no serializer accepts the state, or it exceeds {@code bytesMax}
      */
     public Snapshot encoded(UUID group, Codec codec, long bytesMax) {
         return snapshot(group, sessions.open(), codec.encodeState(state, bytesMax));
     }
 
     /**
-     * Encodes the image at the feature level of its members, and verifies the state. May take long; on any thread.
+     * Encodes the image at the feature level of its configuration, and verifies the state. May be slow, and may run on
+     * any thread.
      *
      * @param group the group's id
      * @param codec encodes and verifies the state
-     * @param bytesMax the most bytes that the state may have
+     * @param bytesMax the maximum size of the encoded state
      * @return the snapshot and the result of the verification
-     * @throws Codec.CodecException if the state cannot be encoded or decoded, or has more bytes
+     * @throws Codec.CodecException if the state cannot be encoded or decoded, or exceeds {@code bytesMax}
      */
     public Verification<Snapshot> verified(UUID group, Codec codec, long bytesMax) {
         Verification<EncodedState> verified = codec.encodeAndVerifyState(state, bytesMax, members.featureLevel());
@@ -95,18 +96,20 @@ public record Image<S>(
             return reply;
         }
         Encoded base = codec.atBaseLevel(replied.value());
+        // The text below is written to snapshots and restored into sessions as replicated state. Never change it.
         return base != null
                 ? new ClientRpc.Reply.Replied(base)
                 : new ClientRpc.Reply.Unencodable("A snapshot cannot keep it before feature level 1 is active.");
     }
 
     /**
-     * The other way. May take long; on any thread. Whether the snapshot belongs to the group is the caller's business.
+     * Decodes a snapshot. May be slow, and may run on any thread. The caller must check that the snapshot belongs to
+     * the group.
      *
-     * @param snapshot what was stored or sent
+     * @param snapshot a stored or received snapshot
      * @param codec decodes the state
      * @return an image equal to the one that was encoded
-     * @throws Codec.CodecException if the class of the state is unknown here, or the bytes do not fit
+     * @throws Codec.CodecException if the class of the state is unknown on this node, or the bytes do not match it
      */
     public static Image<?> of(Snapshot snapshot, Codec codec) {
         return new Image<>(

@@ -5,40 +5,40 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The time that the log tells, which is the same on every node and at every replay. It never runs backwards, whatever
- * the leaders' clocks do, and its {@code elapsed} part neither jumps nor stands still: what expires by it would never
- * do so behind a clock that was an hour ahead and was set right.
+ * The time derived from the log's timestamps, which is the same on every node and in every replay. It never runs
+ * backwards, whatever the leaders' clocks do. Its elapsed part neither jumps nor stalls; otherwise nothing would expire
+ * for an hour after the correction of a clock that was an hour ahead.
  *
- * @param millis the highest stamp so far, milliseconds since 1970; 0 before the first entry
+ * @param millis the highest timestamp so far, in milliseconds since 1970; 0 before the first entry
  * @param elapsedMillis the sum of the steps of the leaders' clocks, each counted as at most {@link #STEP_MILLIS_MAX}
- * @param clockMillis the stamp from which the next step is counted
+ * @param clockMillis the timestamp from which the next step is measured
  */
 public record LogTime(long millis, long elapsedMillis, long clockMillis) {
     /**
-     * A longer step of the clock counts as this much for {@code elapsed}. Behind one that is set back by more the steps
-     * are counted from there; by less, and {@code elapsed} waits for it, so that leaders in turn whose clocks differ a
-     * little do not add that up.
+     * The most that one clock step adds to the elapsed time. If the clock moves back by more than this, later steps are
+     * measured from its new value. If it moves back by less, elapsed time waits for it to catch up, so that small clock
+     * differences between successive leaders do not accumulate.
      */
     public static final long STEP_MILLIS_MAX = 10_000;
 
-    /** Before the first entry. The first stamp is where time starts from, so it is no step. */
+    /** The time before the first entry. The first timestamp sets the origin and does not count as a step. */
     public static final LogTime START = new LogTime(0, 0);
 
     /**
-     * A time at which the leader's clock is not behind.
+     * A time at which the leader's clock equals the highest timestamp.
      *
-     * @param millis the highest stamp so far, milliseconds since 1970
-     * @param elapsedMillis what has elapsed by then
+     * @param millis the highest timestamp so far, in milliseconds since 1970
+     * @param elapsedMillis the elapsed time
      */
     public LogTime(long millis, long elapsedMillis) {
         this(millis, elapsedMillis, millis);
     }
 
     /**
-     * The time at an entry.
+     * Advances the time to an entry.
      *
-     * @param stampMillis the clock of the leader that made the entry, milliseconds since 1970
-     * @return the later of the stamp and this time, and what has elapsed by then
+     * @param stampMillis the entry's timestamp, in milliseconds since 1970
+     * @return the later of the timestamp and this time, with the updated elapsed time
      */
     public LogTime at(long stampMillis) {
         long stamp = Math.max(stampMillis, 0);
@@ -51,11 +51,11 @@ public record LogTime(long millis, long elapsedMillis, long clockMillis) {
     }
 
     /**
-     * What a fold may know of the entry at this time.
+     * Builds the metadata that a fold receives for an entry at this time.
      *
      * @param index the entry's index
      * @param term the entry's term
-     * @return the meta
+     * @return the metadata
      */
     public Meta meta(long index, long term) {
         return new Meta(index, term, Instant.ofEpochMilli(millis), Duration.ofMillis(elapsedMillis));

@@ -14,19 +14,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds committed entries into the state (§5.3, §8); mutable. The one owner of lastApplied, state and sessions. "If a
- * server has applied a log entry at a given index to its state machine, no other server will ever apply a different log
- * entry for the same index" (figure 3): it applies strictly index by index, and what it holds at an index is the same
- * on every node. It has that compared, and stops where it is not so.
+ * Applies committed entries to the state (§5.3, §8). It is the only owner of lastApplied, the state and the sessions.
+ * "If a server has applied a log entry at a given index to its state machine, no other server will ever apply a
+ * different log entry for the same index" (figure 3): it applies entries strictly in index order, so its state at an
+ * index is the same on every node. It compares outcome hashes with the other members, and stops if it has diverged.
  *
- * <p>It folds in slices, so that a pulse or a read is answered in between. What waits is bounded by Log, which is never
- * more than a window of bytes ahead of what was applied. Deterministic but for the user's fold and codec; one thread at
- * a time.
+ * <p>Entries are applied in slices, so that health probes and reads are answered in between. Log bounds the backlog by
+ * staying within a window of bytes after the last applied entry. Deterministic, provided that the application's fold
+ * and codec are. Not thread-safe.
  *
  * @param <S> the type of the state
  */
 public final class Machine<S> {
-    /** The most entries that are folded before other messages are seen. */
+    /** The maximum number of entries that are applied before other messages are processed. */
     public static final int SLICE_ENTRIES = 256;
 
     private static final long NOT_PAUSED = -1;
@@ -52,7 +52,7 @@ public final class Machine<S> {
     private record Pending(Entry entry, boolean answering) {}
 
     /**
-     * A machine in its initial state, at index 0, that is compared with no other.
+     * A standalone machine in its initial state, at index 0. Its outcomes are never compared with another's.
      *
      * @param group the group's name, for errors
      * @param machine initial state and folds
@@ -65,8 +65,8 @@ public final class Machine<S> {
     /**
      * A machine in its initial state, at index 0.
      *
-     * @param blueprint what it is made from
-     * @param base the members that founded the group
+     * @param blueprint the state machine, codec and settings
+     * @param base the initial members of the group
      */
     public Machine(Blueprint<S> blueprint, Members base) {
         this(blueprint, base, blueprint.machine().initial());
@@ -75,7 +75,7 @@ public final class Machine<S> {
     /**
      * A machine at index 0 that has its own copy of the initial state.
      *
-     * @param blueprint what it is made from
+     * @param blueprint the state machine, codec and settings
      * @param base the initial members of the group
      * @param initial the state before the first command
      */
@@ -90,10 +90,10 @@ public final class Machine<S> {
     }
 
     /**
-     * A machine that goes on from a snapshot of its own.
+     * Creates a machine from a local snapshot.
      *
-     * @param blueprint what it is made from
-     * @param image what the snapshot holds
+     * @param blueprint the state machine, codec and settings
+     * @param image the decoded snapshot
      * @param <S> the type of the state
      * @return a machine at the image's index
      */
@@ -104,12 +104,12 @@ public final class Machine<S> {
     }
 
     /**
-     * A machine whose state cannot be had from this node's disk. It says nothing to Log and serves no read before
-     * {@link #restore}; pulses are answered.
+     * Creates a machine whose state cannot be recovered from this node's disk. Until {@link #restore}, it answers
+     * health probes, but sends nothing to Log and serves no reads.
      *
-     * @param blueprint what it is made from
+     * @param blueprint the state machine, codec and settings
      * @param <S> the type of the state
-     * @return a machine that waits
+     * @return a machine that waits for a state
      */
     public static <S> Machine<S> withoutState(Blueprint<S> blueprint) {
         Machine<S> waiting = new Machine<>(blueprint, Members.NONE);
@@ -119,29 +119,29 @@ public final class Machine<S> {
     }
 
     /**
-     * The first thing to be called: Log feeds nothing before it knows where to start.
+     * Starts the machine. Call this first, because Log sends no entries until it knows the starting index.
      *
-     * @return what to do
+     * @return the effects to perform
      */
     public List<Effect> start() {
         return hasState ? List.of(new Effect.Ready(applied().index())) : List.of();
     }
 
     /**
-     * These entries are committed. Folds the first slice of them at once if nothing else waits.
+     * Accepts committed entries. Applies the first slice at once unless a slice is already scheduled.
      *
      * @param entries the next entries, without gap or repetition
-     * @param answering whether this node led when they were committed
-     * @return what to do
+     * @param answering whether this node was the leader when they were committed, and so sends the replies
+     * @return the effects to perform
      */
     public List<Effect> committed(List<Entry> entries, boolean answering) {
         if (!hasState) {
             throw new InvariantViolation(
-                    "The Machine of group " + group + " is fed entries, but has no state to fold them into.");
+                    "The Machine of group " + group + " received entries, but has no state to apply them to.");
         }
         for (Entry entry : entries) {
             if (entry.index() != received.index() + 1 || entry.term() < received.term()) {
-                throw new InvariantViolation("Entries are applied index by index and their terms never fall: "
+                throw new InvariantViolation("Entries are applied index by index and their terms never decrease: "
                         + entry.id() + " cannot follow " + received + " in group " + group + ".");
             }
             received = entry.id();
@@ -151,9 +151,9 @@ public final class Machine<S> {
     }
 
     /**
-     * Folds what waits, at most {@link #SLICE_ENTRIES}. Called when {@link Port#continueLater} has been performed.
+     * Applies up to {@link #SLICE_ENTRIES} pending entries. Called in response to {@link Port#continueLater}.
      *
-     * @return what to do
+     * @return the effects to perform
      */
     public List<Effect> slice() {
         if (isPaused()) {
@@ -165,7 +165,7 @@ public final class Machine<S> {
         EntryId before = applied();
         RuntimeException failure = foldSlice(answers, notices);
         if (failure instanceof Diverged) {
-            // Nobody is answered from a state that is not the group's, not even those of the entries before.
+            // Send no replies from a diverged state, not even for earlier entries of this slice.
             backlog.clear();
             continues = false;
             notices.add(new Effect.Stop(failure));
@@ -192,12 +192,12 @@ public final class Machine<S> {
     }
 
     /**
-     * Someone wants to read at an index or later (thesis 6.4: "it waits for its state machine to advance at least as
-     * far as the readIndex").
+     * Serves a read once an index is applied (thesis 6.4: "it waits for its state machine to advance at least as far as
+     * the readIndex").
      *
-     * @param index the least index that must be applied; 0 for whatever is there
-     * @param reader who reads
-     * @return what to do
+     * @param index the lowest index that must be applied; 0 for the current state
+     * @param reader the read to run
+     * @return the effects to perform
      */
     public List<Effect> read(long index, Reader reader) {
         return reads.read(Math.max(index, readsFrom), reader, hasState);
@@ -213,20 +213,20 @@ public final class Machine<S> {
     }
 
     /**
-     * Election asks whether this Machine is alive.
+     * Responds to Election's health probe.
      *
-     * @return what to do
+     * @return the effects to perform
      */
     public List<Effect> pulse() {
         return List.of(new Effect.Alive(applied().index()));
     }
 
     /**
-     * A snapshot is wanted that reaches as far as is applied now: by an operator, or by a member that has lost its
-     * state. If one is being made, the next one follows it. Nothing happens if there is none to take: no state, no
-     * entry, or no entry since the last snapshot.
+     * Requests a snapshot at the last applied index, for an operator or for a member that has lost its state. If a
+     * snapshot is in progress, the new one follows it. Does nothing if there is no state, or no entry was applied since
+     * the last snapshot.
      *
-     * @return what to do
+     * @return the effects to perform
      */
     public List<Effect> snapshotNow() {
         if (!hasState) {
@@ -236,7 +236,9 @@ public final class Machine<S> {
         return takeIfDue(new ArrayList<>(1));
     }
 
-    /** The newest snapshot of this node cannot be read any more: {@link #snapshotNow} takes one even where it was. */
+    /**
+     * Records that the newest snapshot is unreadable, so that {@link #snapshotNow} takes one even at the same index.
+     */
     public void snapshotLost() {
         trigger.lost();
     }
@@ -246,7 +248,7 @@ public final class Machine<S> {
      *
      * @param index its index
      * @param stored whether it is durable
-     * @return what to do
+     * @return the effects to perform
      */
     public List<Effect> snapshotEnded(long index, boolean stored) {
         trigger.ended(index, stored);
@@ -257,8 +259,8 @@ public final class Machine<S> {
      * The state of {@link Effect.Take} is mutable, so later folds may have modified it. Takes the snapshot again at the
      * current index, and folds nothing until {@link #snapshotEncoded} or {@link #snapshotEnded}.
      *
-     * @param index the index of the snapshot that was given up
-     * @return what to do
+     * @param index the index of the abandoned snapshot
+     * @return the effects to perform
      */
     public List<Effect> snapshotNeedsPause(long index) {
         if (!trigger.restarts(index, applied().index())) {
@@ -272,7 +274,7 @@ public final class Machine<S> {
      * The state of {@link Effect.TakePaused} is no longer being read, and folding resumes.
      *
      * @param index the snapshot's index
-     * @return what to do
+     * @return the effects to perform
      */
     public List<Effect> snapshotEncoded(long index) {
         if (index != pausedAt) {
@@ -292,18 +294,18 @@ public final class Machine<S> {
     }
 
     /**
-     * Log has made a snapshot of another node the base of this log, or this Machine had no state (§7: "reset state
-     * machine using snapshot contents"). What waited to be folded is dropped: the image includes it. The next entry
-     * that comes is the one behind the image.
+     * Replaces the state with a snapshot, because Log installed another node's snapshot or this Machine had no state
+     * (§7: "reset state machine using snapshot contents"). Pending entries are dropped, because the image includes
+     * them. The next entry must be the one after the image.
      *
-     * @param image what to become
-     * @return what to do
-     * @throws InvariantViolation if the image is not ahead of the state that is there
+     * @param image the new state
+     * @return the effects to perform
+     * @throws InvariantViolation if the image is not ahead of the current state
      */
     public List<Effect> restore(Image<?> image) {
         if (hasState && image.last().index() <= applied().index()) {
             throw new InvariantViolation("The state of group " + group + " at " + applied()
-                    + " is to be replaced by a snapshot at " + image.last() + ", but what is applied never falls.");
+                    + " cannot be replaced by a snapshot at " + image.last() + ": the applied index must increase.");
         }
         become(image);
         List<Effect> effects = new ArrayList<>();
@@ -313,15 +315,15 @@ public final class Machine<S> {
     }
 
     /**
-     * The Machine of another member has told what its outcomes hash to.
+     * Processes another member's outcome hash.
      *
      * @param from the member
-     * @param hash its hash, and up to where
-     * @return what to do
+     * @param hash its hash and the index
+     * @return the effects to perform
      */
     public List<Effect> reported(Peer from, OutcomeHash hash) {
         List<Effect> effects = new ArrayList<>(0);
-        // What was replayed at the start may belong to another branch of a fork, which is for the Log to find.
+        // Entries replayed at startup may belong to another branch of a fork, which Log detects.
         Diverged diverged = hash.index() <= readsFrom ? null : divergence.reported(from, hash, effects);
         if (diverged != null) {
             effects.add(new Effect.Stop(diverged));
@@ -330,9 +332,9 @@ public final class Machine<S> {
     }
 
     /**
-     * Those who watch.
+     * The watchers of this Machine.
      *
-     * @return always the same, to be asked on this Machine's thread
+     * @return always the same instance, which must be used on this Machine's thread
      */
     public Watches watches() {
         return watches;
@@ -359,14 +361,14 @@ public final class Machine<S> {
     /**
      * Whether there is a state.
      *
-     * @return false for a machine {@link #withoutState} that was not restored yet: then {@link #state} says nothing
+     * @return false for a machine {@link #withoutState} that is not restored yet; {@link #state} is then meaningless
      */
     public boolean hasState() {
         return hasState;
     }
 
     /**
-     * The time that the log tells.
+     * The log time.
      *
      * @return the time at {@link #applied}
      */
@@ -375,7 +377,7 @@ public final class Machine<S> {
     }
 
     /**
-     * The members in force.
+     * The applied configuration.
      *
      * @return the members at {@link #applied}
      */
@@ -384,9 +386,9 @@ public final class Machine<S> {
     }
 
     /**
-     * What the outcomes of the current epoch hash to.
+     * The hash of the outcomes in the current epoch.
      *
-     * @return the chained hash at {@link #applied}; it says nothing while an upgrade is part of it
+     * @return the chained hash at {@link #applied}; not comparable if the reply shape changed during the epoch
      */
     public long chain() {
         return appliedState.chain();
@@ -401,7 +403,7 @@ public final class Machine<S> {
         return appliedState.sessions();
     }
 
-    /** Entries before the one that fails are folded, and their askers answered: the failure is not their fault. */
+    /** If an entry fails, the entries before it remain applied and their clients are answered. */
     private @Nullable RuntimeException foldSlice(ReplyBatcher answers, List<Effect> notices) {
         for (int count = 0; count < SLICE_ENTRIES; count++) {
             Pending next = backlog.peek();
@@ -421,7 +423,7 @@ public final class Machine<S> {
                     return diverged;
                 }
             }
-            if (watches.mustBeTold()) {
+            if (watches.mustNotify()) {
                 return null;
             }
         }
@@ -438,7 +440,7 @@ public final class Machine<S> {
         return divergence.own(hash, members(), notices);
     }
 
-    /** All but the reads that wait. A slice that is on its way will find what comes next. */
+    /** Resets everything except pending reads. A slice that is already scheduled applies the entries that follow. */
     private void become(Image<?> image) {
         appliedState.restore(image);
         pausedAt = NOT_PAUSED;

@@ -5,15 +5,15 @@ import io.murmuration.core.model.EntryId;
 import java.util.zip.CRC32C;
 
 /**
- * A hash over what was applied, each value chained to the one before; mutable, on the hot path. Equal at an index on
- * all nodes of one shape as long as they fold alike. It finds mistakes, not malice: 64 bits mixed fast, a CRC32C for
- * bytes, nothing cryptographic.
+ * Computes a chained hash of the outcomes of applied entries. At a given index, it is equal on all nodes of the same
+ * reply shape that have not diverged. It detects bugs, not attacks: it uses a fast 64-bit mix and CRC32C, and is not
+ * cryptographic. Not thread-safe; on the hot path.
  *
- * <p>It starts anew with each epoch, for everybody at the same indices. Within an epoch two that differ once stay
- * different, so that a lost report is covered by the next one; and what an upgrade did to it is over with the epoch.
+ * <p>The chain restarts with each epoch, at the same indices on all nodes. Within an epoch, two chains that differ once
+ * stay different, so the next report covers a lost one. The effect of an upgrade on the chain ends with the epoch.
  */
 final class OutcomeChain {
-    /** What became of an entry. The numbers are part of every chain: never change one. */
+    /** The kind of an entry's outcome. The numbers are hashed into the chain, so they must never change. */
     enum Kind {
         NO_OP(1),
         MEMBERS(2),
@@ -31,7 +31,7 @@ final class OutcomeChain {
             this.number = number;
         }
 
-        /** The kind of a reply to a command that was carried out just now. */
+        /** The kind for a command that this entry applied. */
         static Kind carriedOut(Reply reply) {
             if (reply instanceof Reply.Replied) {
                 return REPLIED;
@@ -39,7 +39,7 @@ final class OutcomeChain {
             return reply instanceof Reply.Declined ? DECLINED : UNENCODABLE;
         }
 
-        /** The kind of an answer to a command that was not carried out now. */
+        /** The kind for a command that this entry did not apply, such as a duplicate. */
         static Kind answered(Reply reply) {
             if (reply instanceof Reply.SessionUnknown) {
                 return SESSION_UNKNOWN;
@@ -48,7 +48,7 @@ final class OutcomeChain {
         }
     }
 
-    /** The shape of a value that was made under none, or under several: it is compared with nothing. */
+    /** The shape of a hash that was computed under no shape or several. Such a hash is never compared. */
     static final long MIXED = 0;
 
     private static final long START = 0;
@@ -63,7 +63,7 @@ final class OutcomeChain {
     /**
      * A chain at index 0.
      *
-     * @param shape how replies are encoded here
+     * @param shape this node's reply shape
      * @param epochEntries the length of an epoch, the same on all nodes
      */
     OutcomeChain(long shape, long epochEntries) {
@@ -72,13 +72,13 @@ final class OutcomeChain {
         this.made = shape;
     }
 
-    /** Goes on from a value. Under another shape it stays mixed for the rest of the epoch. */
+    /** Continues from a snapshot's hash. If its shape differs, the chain is mixed for the rest of the epoch. */
     void restore(long shape, long chain) {
         made = shape == own ? own : MIXED;
         value = chain;
     }
 
-    /** The shape under which all of the value was made, or {@link #MIXED}. */
+    /** The shape under which the whole hash was computed, or {@link #MIXED}. */
     long shape() {
         return made;
     }
@@ -88,12 +88,12 @@ final class OutcomeChain {
     }
 
     /**
-     * Adds an entry, the first of an epoch to nothing.
+     * Adds an entry. The first entry of an epoch restarts the chain.
      *
      * @param id its id
-     * @param time the log's time at it
-     * @param kind what became of it
-     * @param digest of a reply; 0 for all else, words above all: a mended typo is no other outcome
+     * @param time the log time at the entry
+     * @param kind the kind of its outcome
+     * @param digest the digest of a reply; otherwise 0, so that rewording a rejection does not change the hash
      */
     void add(EntryId id, LogTime time, Kind kind, long digest) {
         if ((id.index() - 1) % epochEntries == 0) {
@@ -119,7 +119,7 @@ final class OutcomeChain {
         return (long) bytes.length << 32 | crc.getValue();
     }
 
-    /** One to one in each argument, so that no two words at one place give the same; order matters. */
+    /** Bijective in each argument, so that changing one input always changes the result. Order matters. */
     private static long mix(long hash, long word) {
         long mixed = (hash ^ word) * 0x9E3779B97F4A7C15L;
         mixed = (mixed ^ mixed >>> 32) * 0xD6E8FEB86659FD93L;

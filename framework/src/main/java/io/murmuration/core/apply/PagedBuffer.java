@@ -4,29 +4,26 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Bytes that are added at one end and forgotten at the other, in a few arrays, which are written again. Mutable, on the
- * hot path.
- */
+/** A FIFO byte buffer that stores its data in a few reusable arrays, called pages. Not thread-safe; on the hot path. */
 final class PagedBuffer {
-    /** A page is twice as large as the one before it, up to this, or as large as what it holds. */
+    /** Pages double in size up to this limit. An item that needs more gets a page of its own size. */
     static final int PAGE_BYTES = 64 << 10;
 
     private static final int FIRST_BYTES = 1 << 10;
 
     private final ArrayList<byte[]> pages = new ArrayList<>();
-    /** The page that was forgotten last, if it has the usual size. */
+    /** The most recently released page of {@link #PAGE_BYTES}, kept for reuse. */
     private byte @Nullable [] spare;
 
-    /** The number of the first page that is here. */
+    /** The number of the first retained page. */
     private long first;
-    /** How much of the last page is taken. */
+    /** The number of bytes used in the last page. */
     private int end;
 
     /**
-     * Adds two arrays, one behind the other.
+     * Appends two arrays contiguously.
      *
-     * @return their place, to get them by; places only grow
+     * @return their position, for {@link #get}; positions only increase
      */
     long add(byte[] one, byte[] other) {
         int length = one.length + other.length;
@@ -51,13 +48,13 @@ final class PagedBuffer {
         return new byte[Math.max(usual, length)];
     }
 
-    /** A copy of what lies there. */
+    /** Copies bytes, starting {@code from} bytes after a position. */
     byte[] get(long place, int from, int length) {
         int at = (int) place + from;
         return Arrays.copyOfRange(pages.get(index(place)), at, at + length);
     }
 
-    /** Nothing that lies in front of this place is asked for any more. */
+    /** Releases the pages that lie entirely before this position. */
     void dropBefore(long place) {
         int gone = index(place);
         if (gone > 0) {

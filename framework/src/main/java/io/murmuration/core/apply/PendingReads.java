@@ -6,9 +6,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Reads that wait for their index to be applied (thesis 6.4); mutable. They are served in the order of their indices,
- * and in the order in which they came within one index. How many wait is bounded by the Gateway, the only one who sends
- * them.
+ * Holds reads until their index is applied (thesis 6.4). They are served in index order, and in arrival order within an
+ * index. The Gateway, their only sender, bounds their number. Not thread-safe.
  */
 final class PendingReads {
     private final AppliedState<?> appliedState;
@@ -18,7 +17,7 @@ final class PendingReads {
         this.appliedState = appliedState;
     }
 
-    /** Someone wants to read at an index or later. While there is no state, everybody waits. */
+    /** Serves a read if its index is applied, and otherwise queues it. Without a state, every read is queued. */
     List<Effect> read(long index, Reader reader, boolean hasState) {
         if (hasState && index <= appliedState.applied().index()) {
             return List.of(serving(reader));
@@ -27,7 +26,7 @@ final class PendingReads {
         return List.of();
     }
 
-    /** All whose index is applied are due: the state must reach a read's index, or lie behind it. */
+    /** Serves all reads whose index is at or below the last applied index. */
     void serve(List<Effect> effects) {
         NavigableMap<Long, List<Reader>> due =
                 waiting.headMap(appliedState.applied().index(), true);

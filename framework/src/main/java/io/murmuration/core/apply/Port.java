@@ -4,102 +4,103 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 
-/** What a {@link Machine} needs its shell to do: one method an {@link Effect}. */
+/** The operations that a {@link Machine} needs from its actor, with one method for each {@link Effect}. */
 public interface Port {
     /**
-     * Tell Log that this Machine has started.
+     * Tells Log that this Machine has started.
      *
-     * @param index how far its state reaches
+     * @param index the last index that its state includes
      */
     void ready(long index);
 
     /**
-     * Tell Log that more may be sent.
+     * Reports progress to Log, which may then send more entries.
      *
      * @param index the last applied index
      */
     void applied(long index);
 
     /**
-     * Tell a Gateway.
+     * Sends a response to a Gateway.
      *
-     * @param node the node on which it runs
-     * @param message the answer, which names the Gateway's life
+     * @param node the Gateway's node
+     * @param message the response, which identifies the Gateway instance
      */
     void answer(String node, ClientRpc message);
 
     /**
-     * Let a reader read. Its failures are its own.
+     * Runs a read. A failure of the reader must not affect the Machine.
      *
      * @param reader the reader
      * @param state the state
-     * @param applied the index that the state is at
+     * @param applied the last index that the state includes
      */
     void serve(Reader reader, Object state, long applied);
 
     /**
-     * Tell a watcher.
+     * Sends a response to a watcher.
      *
-     * @param watcher who
-     * @param number the number of its question
-     * @param told what
+     * @param watcher the watcher
+     * @param number the request's number
+     * @param told the response
      */
     void watched(Watcher watcher, long number, Told told);
 
-    /** Call {@link Machine#slice} once all that is in the mailbox now has been seen. */
+    /** Schedules {@link Machine#slice} after the messages that are already in the mailbox. */
     void continueLater();
 
     /**
-     * Answer Election's pulse.
+     * Responds to Election's health probe.
      *
      * @param applied the last applied index
      */
     void pulse(long applied);
 
     /**
-     * Tell the operator that a reply could not be encoded.
+     * Logs that a reply could not be encoded.
      *
      * @param index the index of the command, which took effect
      * @param command the class of the command
-     * @param cause what the codec threw
+     * @param cause the codec's exception
      */
     void replyLost(long index, String command, Throwable cause);
 
     /**
-     * Have a snapshot made and stored, and then call {@link Machine#snapshotEnded}.
+     * Encodes and stores a snapshot, and then calls {@link Machine#snapshotEnded}.
      *
-     * @param image what it is to hold
+     * @param image the snapshot's contents
      */
     void take(Image<?> image);
 
     /**
-     * As {@link #take}, while folding is paused. Call {@link Machine#snapshotEncoded} to resume before it is stored.
+     * Like {@link #take}, but while folding is paused. Call {@link Machine#snapshotEncoded} to resume before the
+     * snapshot is stored.
      *
-     * @param image what it is to hold
+     * @param image the snapshot's contents
      */
     default void takePaused(Image<?> image) {
         take(image);
     }
 
     /**
-     * Tell the Machines of all other members.
+     * Sends this replica's outcome hash to the Machines of all other members.
      *
-     * @param hash what outcomes hash to on this node, and where
-     * @param members the members in force there
+     * @param hash the hash and its index
+     * @param members the configuration at that index
      */
     void report(OutcomeHash hash, Members members);
 
     /**
-     * Tell the operator.
+     * Logs a warning for the operator.
      *
-     * @param sentence what and what to do
+     * @param sentence the problem and its remedy
      */
     void warn(String sentence);
 
     /**
-     * Stop this replica.
+     * Stops this replica.
      *
-     * @param cause why: a {@link FoldFailed} or a {@link Diverged}
+     * @param cause a {@link FoldFailed} or a {@link Diverged}
      */
     void stop(RuntimeException cause);
 }

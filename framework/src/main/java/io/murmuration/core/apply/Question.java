@@ -2,45 +2,45 @@ package io.murmuration.core.apply;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link Watcher} wants to know. It is answered at once or when there is an answer, and once at most. */
+/** A request from a {@link Watcher}. It is answered at most once, as soon as a response is available. */
 public sealed interface Question {
     /**
-     * Who asks. A later question of the same one replaces it.
+     * The requesting watcher. Its next request replaces this one.
      *
      * @return the watcher
      */
     Watcher watcher();
 
     /**
-     * Tells the question from others of the same watcher.
+     * Distinguishes this request from others of the same watcher.
      *
      * @return any number
      */
     long number();
 
     /**
-     * Where does what is to come begin? Answered by {@link Told.Changes} without changes.
+     * Requests the next index to be applied. Answered by an empty {@link Told.Changes}.
      *
-     * @param watcher who asks
-     * @param number the question's number
+     * @param watcher the requesting watcher
+     * @param number the request's number
      */
     record Position(Watcher watcher, long number) implements Question {}
 
     /**
-     * What was folded from an index on? Answered by {@link Told.Changes} or {@link Told.Forgotten}.
+     * Requests the commands applied from an index on. Answered by {@link Told.Changes} or {@link Told.Forgotten}.
      *
-     * @param watcher who asks
-     * @param number the question's number
+     * @param watcher the requesting watcher
+     * @param number the request's number
      * @param from the first index that is wanted
      */
     record Changes(Watcher watcher, long number, long from) implements Question {}
 
     /**
-     * What is the newest state? Answered by {@link Told.State}.
+     * Requests the latest state. Answered by {@link Told.State}.
      *
-     * @param watcher who asks
-     * @param number the question's number
-     * @param seen the index of the state that is known already; -1 if none is
+     * @param watcher the requesting watcher
+     * @param number the request's number
+     * @param seen the index of the state that the watcher already has; -1 if it has none
      * @param source the {@link Told.State#source} of that state
      */
     record Newest(

@@ -1,13 +1,13 @@
 package io.murmuration.core.apply;
 
-/** Someone who waits to read the state. The core only holds it until its index is applied; the shell calls it. */
+/** A pending read of the state. The core holds it until its index is applied, and the actor then calls it. */
 @FunctionalInterface
 public interface Reader {
     /**
-     * Reads.
+     * Reads the state.
      *
-     * @param state the immutable state
-     * @param applied the index that it is at
+     * @param state the state, which must not be modified
+     * @param applied the last index that it includes
      */
     void read(Object state, long applied);
 }

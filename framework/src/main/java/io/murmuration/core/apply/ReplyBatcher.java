@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The answers of one slice, batched per session; mutable. No message exceeds {@link #MESSAGE_BYTES_MAX} unless a single
- * outcome does, and that is bounded by {@link ReplyLimits}: what exceeds Artery's frame would vanish without a word.
+ * Batches the replies of one slice by session. Artery drops a message that exceeds its frame size, so no batch exceeds
+ * {@link #MESSAGE_BYTES_MAX} unless a single outcome does, which {@link ReplyLimits} bounds. Not thread-safe.
  */
 final class ReplyBatcher {
     /** The most bytes of outcomes in one message. */
@@ -48,7 +48,7 @@ final class ReplyBatcher {
         effects.add(new Effect.ReplyLost(index, command, cause));
     }
 
-    /** All of it, in the order of the log for each session. */
+    /** Flushes the batches and returns all effects. Each session's outcomes are in log order. */
     List<Effect> effects() {
         batches.forEach(this::send);
         return effects;

@@ -7,26 +7,27 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcomes of one session, serials ascending (thesis 6.3); mutable, on the hot path. A Gateway numbers its commands
- * one after the other, so that nearly all are added at the end and forgotten at the beginning: a ring does that without
- * an object of its own for each.
+ * Caches the outcomes of one session by ascending sequence number (thesis 6.3). A Gateway numbers its commands
+ * consecutively, so nearly all outcomes are added at the end and evicted from the front. A ring buffer does that
+ * without allocating a node for each. Not thread-safe; on the hot path.
  *
- * <p>Bounded by who calls: {@link Sessions} forgets what is further than {@link Sessions#WINDOW} behind the highest
- * serial. The ring grows with the number of outcomes, however far apart their serials are, and never shrinks.
+ * <p>The caller bounds the size: {@link Sessions} evicts outcomes that are more than {@link Sessions#WINDOW} below the
+ * highest sequence number. The ring grows with the number of outcomes, regardless of gaps between their sequence
+ * numbers, and never shrinks.
  */
 final class ReplyCache {
-    /** What a remembered outcome costs beyond its reply, roughly. */
+    /** The approximate size in bytes of a cached outcome, excluding its reply. */
     private static final int OVERHEAD = 96;
 
     private static final int FIRST_CAPACITY = 8;
 
-    /** A power of two long. */
+    /** The length is a power of two. */
     private @Nullable Outcome[] ring = new Outcome[FIRST_CAPACITY];
 
     private int head;
     private int count;
 
-    /** The outcome of a serial, or null if there is none. */
+    /** The outcome for a sequence number, or null if there is none. */
     @Nullable
     Outcome get(long serial) {
         int place = placeOf(serial);
@@ -34,9 +35,9 @@ final class ReplyCache {
     }
 
     /**
-     * Adds an outcome, unless its serial has one.
+     * Adds an outcome, unless its sequence number already has one.
      *
-     * @return its size, by which bounds are counted; 0 if nothing was added
+     * @return its size as counted against limits; 0 if nothing was added
      */
     int add(Outcome outcome) {
         int place = placeOf(outcome.serial());
@@ -55,9 +56,9 @@ final class ReplyCache {
     }
 
     /**
-     * Forgets all outcomes of lower serials.
+     * Evicts all outcomes with lower sequence numbers.
      *
-     * @return the size of what was forgotten
+     * @return the size of the evicted outcomes
      */
     long forgetBelow(long serial) {
         long forgotten = 0;
@@ -70,12 +71,12 @@ final class ReplyCache {
         return forgotten;
     }
 
-    /** The highest serial that has an outcome, or 0. */
+    /** The highest sequence number that has an outcome, or 0. */
     long highest() {
         return count == 0 ? 0 : at(count - 1).serial();
     }
 
-    /** The size of all outcomes, by which bounds are counted. */
+    /** The size of all outcomes, as counted against limits. */
     long size() {
         long size = 0;
         for (int place = 0; place < count; place++) {
@@ -84,7 +85,7 @@ final class ReplyCache {
         return size;
     }
 
-    /** All outcomes, serials ascending. */
+    /** All outcomes, by ascending sequence number. */
     List<Outcome> all() {
         List<Outcome> all = new ArrayList<>(count);
         for (int place = 0; place < count; place++) {
@@ -93,7 +94,7 @@ final class ReplyCache {
         return all;
     }
 
-    /** The first place that holds at least this serial; {@link #count} if there is none, as for each new command. */
+    /** The first position with at least this sequence number; {@link #count} if there is none, as for a new command. */
     private int placeOf(long serial) {
         if (count == 0 || at(count - 1).serial() < serial) {
             return count;

@@ -4,14 +4,17 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 
 /**
- * What a remembered answer may cost. The bounds are constants and no settings: what is remembered is replicated state,
- * and must be the same on nodes that are configured differently.
+ * Builds the replies that sessions cache, and limits their size. Cached replies are replicated state, so the limits are
+ * constants: they must be the same on nodes that are configured differently.
+ *
+ * <p>The message texts in this class must never change. They are cached in sessions and written to snapshots, and their
+ * length counts toward {@link Sessions#BYTES_MAX}, so replaying an old log must produce the same texts.
  */
 final class ReplyLimits {
-    /** The largest encoded reply: it must fit into Artery's frame (256 KiB by default), which drops what is larger. */
+    /** The maximum size of an encoded reply. Artery drops a message that exceeds its frame (256 KiB by default). */
     static final int REPLY_BYTES_MAX = 131_072;
 
-    /** The longest reason of a rejection, in characters; what is longer is cut. */
+    /** The maximum length of a rejection's reason, in characters. A longer one is truncated. */
     static final int REASON_CHARS_MAX = 4_096;
 
     private ReplyLimits() {}
@@ -25,7 +28,7 @@ final class ReplyLimits {
         return new Reply.Replied(value);
     }
 
-    /** The words must be the same on all nodes, and no serializer promises that of its exceptions: so they are ours. */
+    /** Uses a fixed text, because a serializer's exception message may differ between nodes. */
     static Reply.Unencodable unencodable(String command, String path) {
         return new Reply.Unencodable("The reply to " + command + " cannot be encoded, or encoding would change it"
                 + (path.isEmpty() ? "" : " at " + path) + "; the leader's log has the details.");
@@ -42,7 +45,7 @@ final class ReplyLimits {
                 reason.length() <= REASON_CHARS_MAX ? reason : reason.substring(0, REASON_CHARS_MAX) + "...");
     }
 
-    /** The size that bounds are counted in. */
+    /** The approximate size, as counted against memory and message limits. */
     static int size(Reply reply) {
         if (reply instanceof Reply.Replied replied) {
             return replied.value().size();

@@ -16,25 +16,28 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who asked what, and what was answered (thesis 6.3); mutable. "The solution is for clients to assign unique serial
- * numbers to every command. Then, the state machine tracks the latest serial number processed for each client, along
- * with the associated response" (§8). Ours keeps the responses of all unanswered serials, since a Gateway has many
- * commands under way.
+ * The session table, which deduplicates retried commands (thesis 6.3). "The solution is for clients to assign unique
+ * serial numbers to every command. Then, the state machine tracks the latest serial number processed for each client,
+ * along with the associated response" (§8). This table keeps the responses for all unanswered sequence numbers, because
+ * a Gateway has many commands in flight. Not thread-safe.
  *
- * <p>Replicated state: changed by committed entries only, so that every node holds the same table at the same index.
- * Bounds: {@link #SESSIONS_MAX} sessions, {@link #WINDOW} serials behind the highest of each, {@link #BYTES_MAX} of
- * remembered replies in total (more only if a single session holds them), and {@link #IDLE_MAX} without a command. At
- * each bound the session that has been idle longest goes first, and its commands are refused as unknown from then on,
- * never applied a second time; at that of bytes only its replies go, which its Gateway has had as a rule.
+ * <p>The table is replicated state. Only committed entries change it, so every node holds the same table at the same
+ * index.
+ *
+ * <p>Bounds: {@link #SESSIONS_MAX} sessions, {@link #WINDOW} sequence numbers below each session's highest,
+ * {@link #BYTES_MAX} of cached replies in total (more only if a single session holds them), and {@link #IDLE_MAX}
+ * without a command. At the session and idle limits, the least recently used session is dropped. Its commands are then
+ * refused as unknown, and never applied twice. At the byte limit, such a session loses only its cached replies, which
+ * its Gateway has usually received.
  */
 public final class Sessions {
     /** The most sessions that are open at a time. */
     public static final int SESSIONS_MAX = 10_000;
 
-    /** How far a session's highest serial may be ahead of its lowest unanswered one. The Gateway keeps to it. */
+    /** How far a session's highest sequence number may exceed its lowest unanswered one. The Gateway respects this. */
     public static final int WINDOW = 1_024;
 
-    /** The most bytes of remembered replies, over all sessions. */
+    /** The maximum size of cached replies, over all sessions. */
     public static final long BYTES_MAX = 256L << 20;
 
     /** A session that was idle for longer, by {@link LogTime#elapsedMillis}, is dropped. */
@@ -42,12 +45,12 @@ public final class Sessions {
 
     private final Bounds bounds;
     private final long idleMillis;
-    /** In the order of last use: the first is the one that has been idle longest. */
+    /** Ordered by last use, least recently used first. */
     private final LinkedHashMap<Long, Session> open = new LinkedHashMap<>(16, 0.75f, true);
 
     /**
-     * The last and the first in that order, or null if they must be looked up: commands come in batches of one Gateway,
-     * each looks its session up several times, and none but the first can have been idle for too long.
+     * The most and least recently used sessions, or null if they must be looked up. They are cached because commands
+     * arrive in batches from one Gateway, each looks up its session several times, and expiry checks only the eldest.
      */
     private @Nullable Session newest;
 
@@ -55,8 +58,8 @@ public final class Sessions {
 
     private final Map<UUID, Long> byLife = new HashMap<>();
     /**
-     * Where refusals of sessions that are gone are sent: as many as may be open, those that were dropped last. Part of
-     * the table, so that a leader that started from a snapshot refuses as every other does.
+     * The Gateways of the most recently dropped sessions, to which refusals are sent. It has the same limit as open
+     * sessions. It is part of the table, so that a leader restored from a snapshot refuses like any other.
      */
     private final LinkedHashMap<Long, Gateway> gone = new LinkedHashMap<>();
 
@@ -74,11 +77,11 @@ public final class Sessions {
     }
 
     /**
-     * The table of a snapshot: it behaves as the one of which it is a copy.
+     * Restores the table from a snapshot. It behaves exactly like the original.
      *
      * @param bounds the bounds, which are the same on all nodes
-     * @param table what the snapshot holds
-     * @param elapsedMillis what has elapsed at the snapshot, by the log's time
+     * @param table the snapshot's table
+     * @param elapsedMillis the elapsed log time at the snapshot
      */
     Sessions(Bounds bounds, Table table, long elapsedMillis) {
         this(bounds);
@@ -96,11 +99,11 @@ public final class Sessions {
     }
 
     /**
-     * How much may be remembered. All nodes of a group must agree, so these are no settings of a node: another value
-     * than the default is for tests.
+     * The limits of the table. All nodes of a group must agree on them, so they are not configurable. Only tests use
+     * values other than the default.
      *
-     * @param sessions the most open sessions
-     * @param bytes the most bytes of remembered replies
+     * @param sessions the maximum number of open sessions
+     * @param bytes the maximum size of cached replies
      * @param idle how long a session may be idle, by {@link LogTime#elapsedMillis}
      */
     public record Bounds(int sessions, long bytes, Duration idle) {
@@ -109,13 +112,13 @@ public final class Sessions {
     }
 
     /**
-     * The whole table as values, in the form in which it is stored.
+     * An immutable copy of the table, in the form in which it is stored.
      *
-     * @param open the open sessions, the one that has been idle longest first
-     * @param gone the sessions that were dropped last, the earliest first
+     * @param open the open sessions, least recently used first
+     * @param gone the most recently dropped sessions, oldest first
      */
     public record Table(List<Snapshot.Session> open, List<Snapshot.Gone> gone) {
-        /** Nobody has asked yet. */
+        /** The table before any session is opened. */
         public static final Table EMPTY = new Table(List.of(), List.of());
 
         /** Copies the lists. */
@@ -126,10 +129,10 @@ public final class Sessions {
     }
 
     /**
-     * Where a session's answers go.
+     * The destination of a session's replies.
      *
-     * @param life the Gateway's life
-     * @param node the node on which it runs
+     * @param life the id of the Gateway instance
+     * @param node the Gateway's node
      */
     public record Gateway(UUID life, String node) {}
 
@@ -146,7 +149,7 @@ public final class Sessions {
             this.usedMillis = usedMillis;
         }
 
-        /** What it has carried out is not carried out again, and what follows is: a session need not end for that. */
+        /** Evicts all cached replies. The session stays open: earlier commands are refused and later ones applied. */
         private long forgetReplies() {
             lowest = Math.max(lowest, outcomes.highest() + 1);
             return outcomes.forgetBelow(lowest);
@@ -158,10 +161,10 @@ public final class Sessions {
     }
 
     /**
-     * An entry is applied: what has been idle for too long by then goes first. Constant time for each entry and each
-     * session dropped, since sessions are kept in the order of their last use.
+     * Advances the time before an entry is applied, and drops expired sessions. Takes constant time per entry and per
+     * dropped session, because sessions are ordered by last use.
      *
-     * @param time the log's time at the entry
+     * @param time the log time at the entry
      */
     void at(LogTime time) {
         nowMillis = time.elapsedMillis();
@@ -177,10 +180,10 @@ public final class Sessions {
     }
 
     /**
-     * Opens a session, or finds the one that this life has opened already.
+     * Opens a session, or returns the one that this Gateway instance has already opened.
      *
-     * @param index the index of the entry that asks for it
-     * @param gateway who asks
+     * @param index the index of the entry that requests it
+     * @param gateway the requesting Gateway
      * @return the session's number
      */
     long open(long index, Gateway gateway) {
@@ -197,10 +200,10 @@ public final class Sessions {
     }
 
     /**
-     * Whether a command must not be carried out now, and what is answered instead.
+     * Checks whether a command is a duplicate or must be refused.
      *
      * @param proposed the committed command
-     * @return null if it is to be carried out; else the outcome that its serial had, or why there is none, with index 0
+     * @return null if it must be applied; otherwise its cached outcome, or a refusal with index 0
      */
     @Nullable
     Outcome answered(Proposed proposed) {
@@ -208,8 +211,8 @@ public final class Sessions {
         if (session == null) {
             return new Outcome(proposed.serial(), 0, new Reply.SessionUnknown());
         }
-        // Beyond the window replies are forgotten even if the Gateway does not say so: the bound must not rest on its
-        // word.
+        // Evict replies outside the window even without the Gateway's acknowledgement, so that the bound does not
+        // depend on the client.
         long lowest = Math.max(proposed.lowest(), Math.max(proposed.serial(), 0) - WINDOW);
         if (lowest > session.lowest) {
             session.lowest = lowest;
@@ -222,10 +225,10 @@ public final class Sessions {
     }
 
     /**
-     * Keeps what was answered, for retries.
+     * Caches an outcome for retries.
      *
      * @param session an open session
-     * @param outcome the outcome of a command that was carried out just now
+     * @param outcome the outcome of the command that was just applied
      */
     void remember(long session, Outcome outcome) {
         Session holder = use(session);
@@ -237,10 +240,10 @@ public final class Sessions {
     }
 
     /**
-     * Where answers of a session go.
+     * Finds the destination of a session's replies.
      *
      * @param session its number
-     * @return its Gateway, or null if the session was dropped so long ago that nobody remembers it
+     * @return its Gateway, or null if the session was dropped and is no longer tracked
      */
     @Nullable
     Gateway gateway(long session) {
@@ -258,18 +261,18 @@ public final class Sessions {
     }
 
     /**
-     * The size of all remembered replies.
+     * The size of all cached replies.
      *
-     * @return bytes, roughly
+     * @return the approximate size in bytes
      */
     public long bytes() {
         return bytes;
     }
 
     /**
-     * The open sessions as values: equal on all nodes at the same index.
+     * Copies the open sessions. The result is equal on all nodes at the same index.
      *
-     * @return the sessions, the one that has been idle longest first
+     * @return the sessions, least recently used first
      */
     public List<Snapshot.Session> contents() {
         List<Snapshot.Session> contents = new ArrayList<>(open.size());
@@ -278,9 +281,9 @@ public final class Sessions {
     }
 
     /**
-     * The whole table as values: equal on all nodes at the same index.
+     * Copies the whole table. The result is equal on all nodes at the same index.
      *
-     * @return a copy that never changes
+     * @return an immutable copy
      */
     public Table table() {
         List<Snapshot.Gone> dropped = new ArrayList<>(gone.size());
@@ -288,7 +291,7 @@ public final class Sessions {
         return new Table(contents(), dropped);
     }
 
-    /** The map is ordered by access: whoever is found is the last from then on. The last one stays where it is. */
+    /** The map is in access order, so a lookup moves the session to the end. The newest is already there. */
     private @Nullable Session find(long session) {
         if (newest != null && newest.number == session) {
             return newest;
@@ -318,7 +321,7 @@ public final class Sessions {
         }
     }
 
-    /** An eighth at a time: those that have none any more are passed seldom then, however many they are. */
+    /** Frees an eighth of the limit at a time, so that sessions without cached replies are rarely scanned. */
     private void forgetReplies() {
         long enough = bounds.bytes() - bounds.bytes() / 8;
         for (Session each : open.values()) {

@@ -1,6 +1,9 @@
 package io.murmuration.core.apply;
 
-/** When a snapshot is taken; mutable. By bytes of log since the last one, or on request, and never two at a time. */
+/**
+ * Decides when to take a snapshot: after enough bytes of log since the last one, or on request. At most one snapshot is
+ * in progress at a time. Not thread-safe.
+ */
 final class SnapshotTrigger {
     private static final long NONE = 0;
 
@@ -18,12 +21,12 @@ final class SnapshotTrigger {
         bytes += size;
     }
 
-    /** Somebody wants one that reaches as far as is applied now. */
+    /** Requests a snapshot at the last applied index. */
     void want() {
         wanted = true;
     }
 
-    /** Whether one is to be taken at this index now; if so, it has begun. */
+    /** Whether a snapshot is due at this index. If so, marks it as in progress. */
     boolean begins(long applied) {
         if (running != NONE) {
             return false;
@@ -47,7 +50,7 @@ final class SnapshotTrigger {
         return true;
     }
 
-    /** It is stored, or could not be. After a failure the distance is counted anew: the disk is not asked at once. */
+    /** The snapshot is stored or has failed. A failure resets the byte count, so that the retry is not immediate. */
     void ended(long index, boolean stored) {
         if (index != running) {
             return;
@@ -60,7 +63,7 @@ final class SnapshotTrigger {
         }
     }
 
-    /** The one that this node held cannot be read any more: another may be taken where it was. */
+    /** The stored snapshot is unreadable, so another may be taken at the same index. */
     void lost() {
         held = NONE;
     }

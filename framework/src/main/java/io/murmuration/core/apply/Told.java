@@ -4,13 +4,13 @@ import io.murmuration.machine.Changed;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link Watcher} is told. */
+/** A response to a {@link Watcher}. */
 public sealed interface Told {
     /**
-     * These commands were folded.
+     * A batch of applied commands.
      *
-     * @param changes in order, none missing in between
-     * @param next where the next question goes on
+     * @param changes the commands in order, without gaps
+     * @param next the index from which the next request continues
      */
     record Changes(List<Changed> changes, long next) implements Told {
         /** Copies the list. */
@@ -20,21 +20,22 @@ public sealed interface Told {
     }
 
     /**
-     * What was asked for is not here any more.
+     * The requested commands are no longer in the history.
      *
-     * @param from the index that was asked for
-     * @param oldest from here on all is remembered
-     * @param folded whether this node has folded what is at {@code from}, and let go of it; else it took over a state
+     * @param from the requested index
+     * @param oldest the index from which the history is complete
+     * @param folded true if this node applied the entry at {@code from} and evicted it; false if it started from a
+     *     snapshot that includes it
      */
     record Forgotten(long from, long oldest, boolean folded) implements Told {}
 
     /**
-     * This is the newest state.
+     * The latest state.
      *
      * @param state the state
-     * @param index the index that it is at
-     * @param source stands for another member's state that this one goes back to, since this replica had none or
-     *     distrusted its own; null if it goes back to this replica's own. Compared by identity
+     * @param index the last index that it includes
+     * @param source a token for the state that this replica received from another member, after it lost or discarded
+     *     its own; null if the state derives from its own. Compared by identity
      */
     record State(Object state, long index, @Nullable Object source) implements Told {}
 }

@@ -13,31 +13,30 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that were folded last, for those who watch; mutable, on the hot path: a few numbers for each command,
- * and no object of its own, since all that lives on is copied by the garbage collector, and most is never looked at. So
- * commands and replies are kept as they are encoded, and made anew for who asks. All commands from {@link #oldest} on
- * are here, none is missing in between.
+ * Keeps the most recently applied commands for watchers. It holds every command from {@link #oldest} on, without gaps.
+ * The garbage collector copies every surviving object and most commands are never read, so each is stored as a few
+ * numbers and its encoded bytes, and decoded on demand. Not thread-safe; on the hot path.
  *
- * <p>Bounded by {@code bytesMax}: what is encoded, and {@link #OVERHEAD} for each command. States are not kept: nobody
- * knows what they share.
+ * <p>Bounded by {@code bytesMax}, which counts the encoded bytes plus {@link #OVERHEAD} for each command. States are
+ * not kept, because their size is unknown when they share structure.
  */
 final class WatchHistory {
-    /** What a command costs beyond its bytes: numbers, and room for more of them. */
+    /** The bytes that a command costs in addition to its encoding: its numbers and spare array capacity. */
     static final int OVERHEAD = 128;
 
     private static final int LEAST = 256 << 10;
     private static final int FIRST_CAPACITY = 64;
     private static final Encoded NO_VALUE = new Encoded(0, "", new byte[0]);
-    /** Index, term, milliseconds since 1970, milliseconds elapsed, size, place, two serializers, two lengths. */
+    /** The longs per command: index, term, time, elapsed time, size, position, two serializers, two lengths. */
     private static final int NUMBERS = 8;
 
     private final Codec codec;
     private final long settingsMax;
     private long bytesMax;
     private final PagedBuffer pages = new PagedBuffer();
-    /** The manifests of commands. Those of dropped ones stay, for the next is mostly the same. */
+    /** The manifests of commands. An evicted slot keeps its value, because the next one is usually equal. */
     private @Nullable String[] commands = new String[FIRST_CAPACITY];
-    /** The manifest of a reply, or the {@link Reply} that stands for none. */
+    /** The manifest of a reply, or the {@link Reply} itself if it has no encoded value. */
     private @Nullable Object[] outcomes = new Object[FIRST_CAPACITY];
 
     private long[] numbers = new long[NUMBERS * FIRST_CAPACITY];
@@ -52,8 +51,8 @@ final class WatchHistory {
     /**
      * A history that begins with index 1.
      *
-     * @param codec decodes what is asked for
-     * @param bytesMax its bound; 0 for one that remembers nothing
+     * @param codec decodes commands and replies on demand
+     * @param bytesMax the size limit; 0 to keep nothing
      */
     WatchHistory(Codec codec, long bytesMax) {
         this.codec = codec;
@@ -61,20 +60,20 @@ final class WatchHistory {
         this.bytesMax = bytesMax;
     }
 
-    /** From now on no more than this is kept, and no more than its own bound; but always enough for one command. */
+    /** Changes the size limit. It never exceeds the configured limit, and otherwise leaves room for one command. */
     void keep(long most) {
         bytesMax = Math.min(settingsMax, Math.max(LEAST, most));
         while (bytes > bytesMax) {
             drop();
         }
-        // What others may take is counted by bytes: most of a group that was busy once must not be left as room.
+        // The node's memory budget counts only used bytes, so a formerly busy group must release its spare capacity.
         int enough = Math.max(FIRST_CAPACITY, 2 * count);
         if (enough <= commands.length / 4) {
             resize(enough);
         }
     }
 
-    /** The state is one at this index, from a snapshot: what led to it was not folded here. */
+    /** Clears the history, because the state was restored from a snapshot at this index. */
     void restart(long index) {
         pages.clear();
         commands = new String[FIRST_CAPACITY];
@@ -89,12 +88,12 @@ final class WatchHistory {
     }
 
     /**
-     * A command was folded.
+     * Adds an applied command.
      *
      * @param id its entry
-     * @param time the log's time at it
-     * @param command as it was logged
-     * @param reply what the asker is told
+     * @param time the log time at the entry
+     * @param command the command as it was logged
+     * @param reply the reply to the client
      */
     void add(EntryId id, LogTime time, Encoded command, Reply reply) {
         newest = id.index();
@@ -126,7 +125,7 @@ final class WatchHistory {
         }
     }
 
-    /** An equal one that is there stays: the collector looks at each part of an old array that was written to. */
+    /** Skips the write if the value is equal, because the garbage collector rescans modified parts of an old array. */
     private static void put(@Nullable Object[] all, int at, Object one) {
         if (!one.equals(all[at])) {
             all[at] = one;
@@ -145,7 +144,7 @@ final class WatchHistory {
         return (int) pair;
     }
 
-    /** Makes room for so many commands, which those that are here leave free. */
+    /** Changes the capacity, which must exceed the current number of commands. */
     private void resize(int capacity) {
         @Nullable String[] otherCommands = new String[capacity];
         @Nullable Object[] otherOutcomes = new Object[capacity];
@@ -229,9 +228,9 @@ final class WatchHistory {
      * The commands from an index on, as many as fit into a batch.
      *
      * @param from at least {@link #oldest}
-     * @param countMax the most commands
-     * @param bytesEnough no more are added behind so many bytes
-     * @return the next commands in order; empty if none was folded there yet
+     * @param countMax the maximum number of commands
+     * @param bytesEnough the size at which the batch is complete
+     * @return the next commands in order; empty if none has been applied yet
      */
     List<Changed> from(long from, int countMax, long bytesEnough) {
         int place = placeOf(from);
@@ -245,7 +244,7 @@ final class WatchHistory {
         return batch;
     }
 
-    /** The first place that holds an index of at least this one; {@link #count} if there is none. */
+    /** The first position with at least this index; {@link #count} if there is none. */
     private int placeOf(long index) {
         int low = 0;
         int high = count;
@@ -260,28 +259,31 @@ final class WatchHistory {
         return low;
     }
 
-    /** All that was folded from this index on is remembered. */
+    /** The index from which the history is complete. */
     long oldest() {
         return oldest;
     }
 
-    /** Whether this node folded what is at an index, as opposed to taking over a state that includes it. */
+    /** Whether this node applied the entry at an index, instead of restoring a snapshot that includes it. */
     boolean folded(long index) {
         return index > origin;
     }
 
-    /** The index of the last command that was folded, or of the snapshot that was taken over since. */
+    /** The index of the last applied command, or of a snapshot that was restored after it. */
     long newest() {
         return newest;
     }
 
-    /** Whether a good part of it has been replaced since {@link #told}: time to tell who waits. */
-    boolean movesOn() {
+    /**
+     * Whether more than a quarter of the limit was added since {@link #markNotified}, so that watchers must be
+     * notified.
+     */
+    boolean isNotificationDue() {
         return added > bytesMax / 4;
     }
 
-    /** All who wait are told what is here. */
-    void told() {
+    /** Records that the waiting watchers have been notified. */
+    void markNotified() {
         added = 0;
     }
 
@@ -289,7 +291,7 @@ final class WatchHistory {
         return bytes;
     }
 
-    /** For how many commands there is room: each takes up some numbers, whether there is one or not. */
+    /** The capacity in commands. Each slot uses memory even when it is empty. */
     int room() {
         return commands.length;
     }

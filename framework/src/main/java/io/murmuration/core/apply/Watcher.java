@@ -1,13 +1,16 @@
 package io.murmuration.core.apply;
 
-/** Someone who watches what is applied. It asks, is told once, and asks again when it wants more. */
+/**
+ * A consumer of applied commands or states. It sends a request, receives one response, and requests again when it wants
+ * more.
+ */
 @FunctionalInterface
 public interface Watcher {
     /**
-     * Tells. Called by the shell, on the Machine's thread: it must only pass it on.
+     * Delivers a response. The actor calls this on the Machine's thread, so it must only forward the response.
      *
-     * @param number the number of the question; who has asked another one meanwhile ignores this
-     * @param told the answer
+     * @param number the request's number; a watcher that has since sent another request ignores this response
+     * @param told the response
      */
     void told(long number, Told told);
 }

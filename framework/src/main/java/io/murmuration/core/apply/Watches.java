@@ -9,17 +9,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Those who watch what a {@link Machine} folds; mutable. Each asks for what comes next and is told at once, or when
- * something has been folded. So a slow watcher is one that does not ask: it costs nothing here, nothing is buffered for
- * it, and nobody waits for it. Without a question there is no work.
+ * Serves the watchers of a {@link Machine}. Each watcher requests what comes next, and gets a response at once or after
+ * more entries are applied. A slow watcher simply has no pending request, so it causes no work, needs no buffer and
+ * delays nothing. Not thread-safe.
  *
- * <p>Bounds: one question of each watcher; {@link #BATCH_MAX} commands and about {@link #BATCH_BYTES} in an answer.
+ * <p>Bounds: one request per watcher; {@link #BATCH_MAX} commands and about {@link #BATCH_BYTES} per response.
  */
 public final class Watches {
-    /** The most commands in one answer. */
+    /** The maximum number of commands in one response. */
     static final int BATCH_MAX = 64;
 
-    /** An answer that has reached this size gets no further command. */
+    /** A response that has reached this size gets no further command. */
     static final long BATCH_BYTES = 256 << 10;
 
     private final AppliedState<?> appliedState;
@@ -31,26 +31,26 @@ public final class Watches {
         this.appliedState = appliedState;
     }
 
-    /** {@return the bytes of what is remembered for those who watch} */
+    /** {@return the size of the history in bytes} */
     public long bytes() {
         return appliedState.history().bytes();
     }
 
     /**
-     * Remembers no more than this from now on, and no more than the settings say.
+     * Limits the size of the history. The configured limit still applies.
      *
-     * @param bytes as {@link #bytes} counts
+     * @param bytes the limit, as counted by {@link #bytes}
      */
     public void keep(long bytes) {
         appliedState.history().keep(bytes);
     }
 
-    /** There is no state: who asks waits until it has been taken over. */
+    /** Holds requests back until the Machine has a state. */
     void awaitState() {
         hasState = false;
     }
 
-    /** There is a state, whatever was before. */
+    /** Records that a snapshot was restored. If the Machine had no state, the new one gets a new source token. */
     void stateArrived() {
         if (!hasState) {
             source = new Object();
@@ -59,10 +59,10 @@ public final class Watches {
     }
 
     /**
-     * A watcher asks.
+     * Answers a watcher's request, or holds it until there is a response.
      *
-     * @param question the question, in place of an earlier one of the same watcher
-     * @return what to do
+     * @param question the request, which replaces any earlier one of the same watcher
+     * @return the effects to perform
      */
     public List<Effect> ask(Question question) {
         waiting.remove(question.watcher());
@@ -75,22 +75,22 @@ public final class Watches {
     }
 
     /**
-     * A watcher has gone.
+     * Cancels a watcher's pending request.
      *
-     * @param watcher who
+     * @param watcher the watcher
      */
     public void leave(Watcher watcher) {
         waiting.remove(watcher);
     }
 
-    /** Whether those who wait must be told before more is folded: else what they wait for might be forgotten. */
-    boolean mustBeTold() {
-        return !waiting.isEmpty() && appliedState.history().movesOn();
+    /** Whether waiting watchers must be notified now, before further entries evict what they wait for. */
+    boolean mustNotify() {
+        return !waiting.isEmpty() && appliedState.history().isNotificationDue();
     }
 
-    /** What has been folded is told to those who wait for it. */
+    /** Answers the pending requests for which there is now a response. */
     void tell(List<Effect> effects) {
-        appliedState.history().told();
+        appliedState.history().markNotified();
         for (Iterator<Question> each = waiting.values().iterator(); each.hasNext(); ) {
             Question question = each.next();
             Told told = answer(question);
@@ -114,7 +114,7 @@ public final class Watches {
         return new Told.Changes(new ArrayList<>(0), applied + 1);
     }
 
-    /** At the same index there may be another state now: the one that was told may have been wrong. */
+    /** Whether the state was replaced since the watcher saw it. It may then differ even at the same index. */
     private boolean replaces(Question.Newest known) {
         return source != null && source != known.source();
     }

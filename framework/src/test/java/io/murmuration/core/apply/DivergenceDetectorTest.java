@@ -62,11 +62,11 @@ class DivergenceDetectorTest {
         Diverged diverged = says(THIRD, 20, 8);
 
         assertThat(diverged)
-                .hasMessageContaining("after index 10, where they agreed, and by index 20")
+                .hasMessageContaining("after index 10, where the hashes matched, and at or before index 20")
                 .hasMessageContaining("hash to 0000000000000007")
                 .hasMessageContaining("of the majority to 0000000000000008")
                 .hasMessageContaining("n2#0000: 0000000000000008, n3#0000: 0000000000000008")
-                .hasMessageContaining("seed this replica anew");
+                .hasMessageContaining("call Replica.reseed() on this replica");
         assertThat(diverged.index()).isEqualTo(20);
     }
 
@@ -127,7 +127,7 @@ class DivergenceDetectorTest {
                 .isInstanceOfSatisfying(
                         Effect.Warn.class,
                         warn -> assertThat(warn.sentence())
-                                .contains("no value is that of a majority")
+                                .contains("No outcome hash has a majority")
                                 .contains("n2#0000: 0000000000000008"));
     }
 
@@ -236,16 +236,17 @@ class DivergenceDetectorTest {
 
         assertThat(differ(660))
                 .as("what came about before 640 is not in this value")
-                .hasMessageContaining("after index 640, where all begin to compare anew, and by index 660:")
+                .hasMessageContaining("after index 640, where the hash chain starts, and at or before index 660:")
                 .message()
-                .doesNotContain("agreed");
+                .doesNotContain("matched");
     }
 
     @Test
     void anAgreementAtTheEndOfAnEpochCountsForTheNext() {
         agree(640);
 
-        assertThat(differ(660)).hasMessageContaining("after index 640, where they agreed, and by index 660:");
+        assertThat(differ(660))
+                .hasMessageContaining("after index 640, where the hashes matched, and at or before index 660:");
     }
 
     @Test
@@ -255,7 +256,7 @@ class DivergenceDetectorTest {
         says(SECOND, 640, 8);
 
         assertThat(says(THIRD, 640, 8))
-                .hasMessageContaining("after index 0, where all begin to compare anew, and by index 640:");
+                .hasMessageContaining("after index 0, where the hash chain starts, and at or before index 640:");
     }
 
     @Test
@@ -264,11 +265,12 @@ class DivergenceDetectorTest {
         divergence.restored(660);
 
         assertThat(differ(670))
-                .hasMessageContaining("after index 640, where all begin to compare anew, and by index 670 (this replica"
-                        + " started at index 660 and took over from a snapshot what came up to there)");
+                .hasMessageContaining("after index 640, where the hash chain starts, and at or before index 670 (this"
+                        + " replica started at index 660 from a snapshot,"
+                        + " which supplied the hash up to that index)");
         assertThat(differ(1_290))
                 .as("the snapshot is no part of it")
-                .hasMessageContaining("after index 1,280, where all begin to compare anew, and by index 1,290:");
+                .hasMessageContaining("after index 1,280, where the hash chain starts, and at or before index 1,290:");
     }
 
     @Test

@@ -171,7 +171,7 @@ class ImageTest {
 
         assertThatThrownBy(() -> machine.restore(imageAt(5)))
                 .isInstanceOf(InvariantViolation.class)
-                .hasMessageContaining("never falls");
+                .hasMessageContaining("the applied index must increase");
         assertThatThrownBy(() -> machine.restore(imageAt(4))).isInstanceOf(InvariantViolation.class);
     }
 

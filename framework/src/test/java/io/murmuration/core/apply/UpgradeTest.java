@@ -216,6 +216,6 @@ class UpgradeTest {
     void thereIsNoShapeZero() {
         assertThatThrownBy(() -> new Blueprint<>("till", Till.SELF, Till.machine(), Till.CODEC, SETTINGS, 0))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("stands for none");
+                .hasMessageContaining("is 0, which is reserved");
     }
 }
