@@ -91,10 +91,10 @@ final class GroupSamplesTest {
                     counter.status().thenApply(status -> Objects.requireNonNullElse(status.change(), "no change"));
             // sample change ends
             return join(waitsFor)
-                    .equals("To set the members to n1, n2: Waits for an answer of n2; it must run with this group.");
+                    .equals("To set the members to n1, n2: Waiting for a reply from n2, which must start this group.");
         });
 
-        assertThat(join(said.get())).startsWith("Nothing was changed: n2 does not answer");
+        assertThat(join(said.get())).startsWith("Nothing was changed: n2 did not answer");
         Awaitility.await()
                 .atMost(PATIENCE)
                 .until(() -> join(counter.status()).members().equals(List.of("n1")));
@@ -123,12 +123,12 @@ final class GroupSamplesTest {
 
         AtomicReference<CompletionStage<String>> said = new AtomicReference<>(make(counter, List.of("n1", "n2")));
 
-        String waits = "To set the members to n1, n2: Waits for an answer of n2; it must run with this group.";
+        String waits = "To set the members to n1, n2: Waiting for a reply from n2, which must start this group.";
         Awaitility.await().atMost(PATIENCE).until(() -> {
             orderAgainIfGivenUp(counter, said);
             return join(whatIsWrong(counter)).contains("MEMBERS_CHANGING: " + waits);
         });
-        assertThat(join(said.get())).startsWith("Nothing was changed: n2 does not answer");
+        assertThat(join(said.get())).startsWith("Nothing was changed: n2 did not answer");
     }
 
     @Test

@@ -95,7 +95,7 @@ final class ClientIT {
                 .contains("Tally.Broken", "java.lang.IllegalStateException: reason");
         assertThat(web.ask("sheet 100000").join()).isEqualTo("done 100000");
         assertThat(web.ask("sheet 300000").join())
-                .contains("NotAppliedException$QueryFailed", "more than fit into a message");
+                .contains("NotAppliedException$QueryFailed", "exceeds the message limit");
         assertThat(web.ask("nowhere add x 2s").join())
                 .contains("NotAppliedException$NoLeader", "did not learn the id of group nowhere", "n1");
         assertThat(web.ask("nowhere count x 2s").join())

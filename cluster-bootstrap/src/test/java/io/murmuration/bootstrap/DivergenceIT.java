@@ -60,7 +60,7 @@ final class DivergenceIT {
             assertThat(TallyNodes.answer(nodes.get(1), "draw " + MORE_THAN_ONE_ROUND))
                     .isEqualTo("drawn");
             assertThat(TallyNodes.awaitEqual(nodes.all())).isEqualTo(TallyNodes.read(odd));
-            assertThat(odd.printed()).doesNotContain("has folded otherwise");
+            assertThat(odd.printed()).doesNotContain("has diverged from the majority");
         });
     }
 
@@ -68,8 +68,8 @@ final class DivergenceIT {
         String status =
                 await().atMost(LONG).until(() -> odd.ask("status").join(), answer -> answer.contains("role=stopped"));
         assertThat(status)
-                .contains("has folded otherwise than a majority", "its outcomes hash to", "n1#", "n2#", "n3#", "4,096");
-        assertThat(odd.printed()).contains("ERROR", "replica stops", "has folded otherwise than a majority");
+                .contains("has diverged from the majority", "its outcomes hash to", "n1#", "n2#", "n3#", "4,096");
+        assertThat(odd.printed()).contains("ERROR", "replica stops", "has diverged from the majority");
         assertThat(odd.ask("local").join()).as("it answers nothing wrong").startsWith("!");
     }
 }

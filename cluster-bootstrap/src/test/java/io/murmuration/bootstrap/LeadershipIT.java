@@ -145,7 +145,7 @@ final class LeadershipIT {
             loads.forEach(load -> load.check(tally));
             assertThat(loads).as("failed asks").allMatch(load -> load.failed() == 0);
             // An election that nobody handed over for could be as quick: its candidate has another reason.
-            String candidate = (term + 1) + " candidate] role changed (" + leaving.name() + " hands over)";
+            String candidate = (term + 1) + " candidate] role changed (" + leaving.name() + " transfers leadership)";
             assertThat(others)
                     .as("the reason of the candidate")
                     .anyMatch(node -> node.printed().contains(candidate));

@@ -71,7 +71,10 @@ final class RestoredFolderIT {
                         },
                         said -> said != null && said.contains("acknowledged"));
         ready.add(ready(follower));
-        assertThat(why).contains("neither feeds nor counts this node", "members().replace(\"" + follower + "\")");
+        assertThat(why)
+                .contains(
+                        "excludes this node from replication and the quorum",
+                        "members().replace(\"" + follower + "\")");
         assertThat(ready)
                 .as("whoever restarts nodes one by one goes on when it is")
                 .containsOnly(false);

@@ -13,7 +13,7 @@ final class ServiceSamples {
     public static void main(String[] options) { // --node n1 --data-dir /var/lib/tally
         MurmurationNode.run(options, node -> {
             Replica<Tally> tally = node.start(Group.of("tally", Tally.machine()));
-            tally.status().thenAccept(System.out::println); // here your server begins; the node runs until SIGTERM
+            tally.status().thenAccept(System.out::println); // start your server here; the node runs until SIGTERM
         });
     }
     // sample main ends

@@ -22,10 +22,10 @@ record Tally(Map<String, Long> counts) {
     record Add(String origin) implements Command<Long> {}
 
     // sample queries begins
-    /** What can be asked of a tally. */
+    /** All queries of a tally. */
     sealed interface Question permits CountOf, Broken, Sheet {}
 
-    /** How often an origin has added. */
+    /** The number of additions from an origin. */
     record CountOf(String origin) implements Question, Query<Long> {}
     // sample queries ends
 
@@ -48,7 +48,7 @@ record Tally(Map<String, Long> counts) {
                 .answering(Broken.class, (tally, asked) -> {
                     throw new IllegalStateException(asked.why());
                 })
-                .covering(Add.class, Question.class); // refuses to be built incomplete
+                .covering(Add.class, Question.class); // fails if a type has no function
     }
     // sample answering ends
 

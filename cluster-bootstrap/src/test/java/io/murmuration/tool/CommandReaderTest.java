@@ -112,7 +112,7 @@ final class CommandReaderTest {
         CommandReader.Shown shown = read(new Encoded(CBOR, NoCommand.class.getName(), cbor(Map.of())));
 
         assertThat(shown.text()).isNull();
-        assertThat(shown.why()).contains("is no Command");
+        assertThat(shown.why()).contains("is not a Command");
         assertThat(System.getProperty(INITIALIZED)).isNull();
     }
 

@@ -195,7 +195,7 @@ final class EntryWalkTest {
         ReplicaFacts facts = facts(left, new Lost(NAME.persistenceId(), 6, 6));
         ReplicaFacts cut = facts(all.subList(0, 5), new Lost(NAME.persistenceId(), 6, 9));
 
-        assertThat(facts.wrong()).contains("goes on at index 6 after 3@1");
+        assertThat(facts.wrong()).contains("continues at index 6 after 3@1");
         assertThat(facts.ballot()).isEqualTo(new Ballot(4, SELF));
         assertThat(facts.lost()).containsExactly(new LostIndices(6, 6, LostIndices.NOT_KNOWN, 5));
         assertThat(facts.lost().get(0).words())

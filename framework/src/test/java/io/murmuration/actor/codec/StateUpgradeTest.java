@@ -56,12 +56,12 @@ class StateUpgradeTest {
     /** The state of the next version. */
     interface After {
         // sample state begins
-        /** What a snapshot may hold: folds and queries ask it for its loans. */
+        /** Either form of the state. Folds and queries call loans() to get the new one. */
         sealed interface Library {
             Loans loans();
         }
 
-        /** The former state, with the name and the components that it had. It is read, and never made. */
+        /** The old state, with its name and components unchanged. It is only read from old snapshots. */
         record Shelf(Map<String, String> lent) implements Library {
             @Override
             public Loans loans() {

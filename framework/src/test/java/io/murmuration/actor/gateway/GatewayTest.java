@@ -224,7 +224,7 @@ class GatewayTest {
         CompletionStage<Long> late = other.replica.ask(new Add(5), Duration.ofSeconds(2));
         assertThat(failure(late))
                 .isExactlyInstanceOf(OutcomeUnknownException.class)
-                .hasMessageContaining("Serial 2 of session 40");
+                .hasMessageContaining("Command 2 of session 40");
     }
 
     @Test

@@ -217,7 +217,7 @@ class WatchGatewayTest {
                 .isInstanceOf(WatchException.SlowSubscriber.class);
         assertThat(endAfter(List.of(at(5)), new Told.Forgotten(6, 20, false)))
                 .isInstanceOf(WatchException.Compacted.class)
-                .hasMessageContaining("took that over as part of a snapshot");
+                .hasMessageContaining("restored that index from a snapshot");
     }
 
     private Throwable endAfter(List<Changed> before, Told.Forgotten end) {

@@ -182,10 +182,10 @@ class LostDiskTest {
         Replica<Long> replica = start("misfit");
 
         Status status = await(replica, "stopped");
-        assertThat(status.why()).contains("goes on at index 3", "stays down until this process is started again");
+        assertThat(status.why()).contains("continues at index 3", "stays down until this process is started again");
         assertThatThrownBy(() -> result(replica.ask(new Add(1), Duration.ofMinutes(1))))
                 .hasCauseInstanceOf(NotAppliedException.Closed.class)
-                .hasMessageContaining("goes on at index 3");
+                .hasMessageContaining("continues at index 3");
         assertThat(Murmuration.get(KIT.system()).failed())
                 .as("a restart of the process would not help")
                 .doesNotContain("misfit");

@@ -72,7 +72,7 @@ class NodeClientTest {
         assertThat(murmuration.client("bank", Change.class, Asked.class)).isSameAs(bank);
         assertThatThrownBy(() -> murmuration.client("bank", Change.class))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("has a client of group bank already");
+                .hasMessageContaining("already has a client of group bank");
         assertThat(murmuration.client("other", Change.class).group()).isEqualTo("other");
     }
 
@@ -110,7 +110,8 @@ class NodeClientTest {
     void refusesTypesThatCannotBeEncoded() {
         assertThatThrownBy(() -> murmuration.client("bank", Change.class, Vague.class))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("No client of the group \"bank\" can be made: The query Vague does not say");
+                .hasMessageStartingWith(
+                        "A client of the group \"bank\" cannot be created: The query Vague does not declare");
     }
 
     @Test

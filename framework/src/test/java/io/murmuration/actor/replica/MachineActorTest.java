@@ -299,7 +299,7 @@ class MachineActorTest {
         commit(1, new Payload.NoOp(), new Payload.NoOp());
         log.expectMessage(new LogMessage.Applied(2));
 
-        LoggingTestKit.error("has folded otherwise than a majority").expect(KIT.system(), () -> {
+        LoggingTestKit.error("has diverged from the majority").expect(KIT.system(), () -> {
             machine.tell(new Wire(new UUID(6, 6), third, new MachineRpc.OutcomeHash(2, 1, 77)));
             machine.tell(new Wire(GROUP, second, new MachineRpc.OutcomeHash(2, 1, 77)));
             machine.tell(new Wire(GROUP, third, new MachineRpc.OutcomeHash(2, 1, 77)));

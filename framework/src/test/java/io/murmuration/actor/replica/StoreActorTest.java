@@ -426,7 +426,7 @@ class StoreActorTest {
 
         assertThat(parent.expectMessageClass(StoreMessage.Failed.class).cause())
                 .isInstanceOf(InvariantViolation.class)
-                .hasMessageContaining("goes on at index 3");
+                .hasMessageContaining("continues at index 3");
         parent.expectMessage(new Gone());
     }
 

@@ -31,7 +31,7 @@ class ExplainerTest {
 
         assertThat(well.explained().findings()).isEmpty();
         assertThat(well.explained().words())
-                .isEqualTo("All that n1 knows of is well: n1 is the leader in term 1; the log of n1 ends at index 4,"
+                .isEqualTo("Node n1 found no problems: n1 is the leader in term 1; the log of n1 ends at index 4,"
                         + " is committed up to 4 and applied up to 4.");
     }
 
@@ -142,7 +142,9 @@ class ExplainerTest {
 
         assertThat(situation.explained().findings())
                 .containsExactly(new Finding(
-                        Kind.NOT_A_MEMBER, "n1", "This node is no member of the group yet; it waits to be added."));
+                        Kind.NOT_A_MEMBER,
+                        "n1",
+                        "This node is not a member of the group yet; it is waiting to be added."));
     }
 
     @Test
@@ -166,8 +168,8 @@ class ExplainerTest {
         assertThat(situation.sentence(Kind.NOT_COMMITTED))
                 .contains("3 of n1, n2, n3 and n4 and 3 of n1, n2, n3, n4 and n5 during the membership change");
         assertThat(situation.sentence(Kind.MEMBERS_CHANGING))
-                .isEqualTo("To remove n5: Waits until a majority of the new members (n1, n2, n3, n4) and one"
-                        + " of the old (n1, n2, n3, n4, n5) holds index 2.");
+                .isEqualTo("To remove n5: Waiting for a majority of the new members (n1, n2, n3, n4) and a"
+                        + " majority of the old (n1, n2, n3, n4, n5) to store index 2.");
     }
 
     @Test
@@ -176,7 +178,7 @@ class ExplainerTest {
         situation.orders(new Order.AddMembers(List.of("n6")));
 
         assertThat(situation.sentence(Kind.MEMBERS_CHANGING))
-                .isEqualTo("To add n6: Waits for an answer of n6; it must run with this group.");
+                .isEqualTo("To add n6: Waiting for a reply from n6, which must start this group.");
     }
 
     @Test
@@ -186,7 +188,7 @@ class ExplainerTest {
         situation.orders(new Order.HandOver("n2"));
 
         assertThat(situation.sentence(Kind.HANDING_OVER))
-                .isEqualTo("A leadership transfer is in progress: It is being found out who can take over.");
+                .isEqualTo("A leadership transfer is in progress: The leader is choosing a successor.");
     }
 
     @Test

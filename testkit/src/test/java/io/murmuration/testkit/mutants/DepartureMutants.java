@@ -44,16 +44,16 @@ final class DepartureMutants {
                                 "a process that was started again counts as gone")
                         .patch(
                                 LIVENESS,
-                                "attempt(node, line, orders); } } return orders; }",
+                                "attempt(node, connection, orders); } } return orders; }",
                                 ""
-                                        + "attempt(node, line, orders); } line.groups.forEach(group -> orders.add("
-                                        + "new Gone(group, node))); } return orders; }")
+                                        + "attempt(node, connection, orders); } connection.groups.forEach("
+                                        + "group -> orders.add(new Gone(group, node))); } return orders; }")
                         .caughtByUnitTest(TESTS + "LivenessTest#processIsGoneIfItsConnectionIsClosedAndAnotherRefused"),
                 Mutant.of("no answer is an answer", HINT, "a machine that is cut off counts as without its process")
                         .patch(
                                 LIVENESS,
-                                "line.lost = false; tryLater(line, now); } } /**",
-                                "" + "tryLater(line, now); } } /**")
+                                "connection.lost = false; tryLater(connection, now); } } /**",
+                                "" + "tryLater(connection, now); } } /**")
                         .caughtByUnitTest(TESTS + "LivenessTest#attemptThatNobodyAnswersIsNoHintNorAreLaterRefusals"));
     }
 }

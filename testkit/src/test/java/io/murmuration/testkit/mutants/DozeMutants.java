@@ -16,11 +16,11 @@ final class DozeMutants {
         return List.of(
                 Mutant.of("follower takes the leader for heard for ever", DOZING, "nobody stands when a leader is lost")
                         .patch(FOLLOWING, "if (last == null || !last", "if (node != null || last == null || !last")
-                        .patch(FOLLOWING, "PATIENCE = StallDetector.STALL_TIMEOUTS;", "PATIENCE = 1_000_000;")
+                        .patch(FOLLOWING, "= StallDetector.STALL_TIMEOUTS;", "= 1_000_000;")
                         .amongGroups(GROUPS)
                         .caughtBy("LIVENESS", "WAKES"),
                 Mutant.of("patience has no end", DOZING, "a leader that resigned unheard is waited for")
-                        .patch(FOLLOWING, "PATIENCE = StallDetector.STALL_TIMEOUTS;", "PATIENCE = 1_000_000;")
+                        .patch(FOLLOWING, "= StallDetector.STALL_TIMEOUTS;", "= 1_000_000;")
                         .caughtByUnitTest("io.murmuration.core.election.DozeTest"
                                 + "#aFollowerThatDozesNeitherStandsNorVotesUntilItsPatienceEnds"),
                 Mutant.of("dozing follower is not told of silence", DOZING, "a dead leader is found late")
@@ -28,7 +28,7 @@ final class DozeMutants {
                         .amongGroups(GROUPS)
                         .caughtBy("WAKES"),
                 Mutant.of("dozing leader is not told of silence", DOZING, "a leader without a majority is found late")
-                        .patch(LEADERSHIP, "rouse(node, since, now); startRound(now);", "")
+                        .patch(LEADERSHIP, "leaveQuiescence(node, since, now); startRound(now);", "")
                         .amongGroups(GROUPS)
                         .caughtBy("WAKES"),
                 Mutant.of(
@@ -39,7 +39,7 @@ final class DozeMutants {
                         .amongGroups(GROUPS)
                         .caughtBy("WAKES"),
                 Mutant.of("the end is told only to whom it relied on", DOZING, "who fell asleep first is not told")
-                        .patch(VIGIL, "new TreeSet<>(lives.keySet())", "new TreeSet<>()")
+                        .patch(VIGIL, "new TreeSet<>(instances.keySet())", "new TreeSet<>()")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.VigilTest#whoMayRelyOnThisNodeIsToldOfTheEndOfAGroup"),
                 Mutant.of("silence goes unnoticed", DOZING, "a dead node is taken for heard")
@@ -59,7 +59,7 @@ final class DozeMutants {
                 Mutant.of("a dozing group answers reads", "thesis 6.4", "that a node is there confirms a read")
                         .patch(
                                 LEADERSHIP,
-                                "rouse(now); quiet = false; if (lease.holds(now)) {",
+                                "leaveQuiescence(now); quiet = false; if (lease.holds(now)) {",
                                 "if (dozing || lease.holds(now)) {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.DozeTest#aReadWakesTheGroupAndWaitsForARoundOfItsOwn"),

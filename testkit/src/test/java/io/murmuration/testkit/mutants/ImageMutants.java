@@ -10,7 +10,7 @@ final class ImageMutants {
     private static final String MACHINE = "core/apply/Machine.java";
 
     private static final String TESTS = "io.murmuration.core.apply.";
-    private static final String DIVERGED = "CORE: has folded otherwise";
+    private static final String DIVERGED = "CORE: has diverged from the majority";
 
     private ImageMutants() {}
 

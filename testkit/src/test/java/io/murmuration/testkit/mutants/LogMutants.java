@@ -108,7 +108,7 @@ final class LogMutants {
                         .patch("core/log/LogState.java", "if (from <= commit) {", "if (from <= 0) {")
                         .caughtBy(
                                 "COMMITTED_IS_DURABLE",
-                                "CORE: behind the end",
+                                "CORE: after the end",
                                 "CORE: out of bounds",
                                 "LEADER_COMPLETENESS",
                                 "LIVENESS"),

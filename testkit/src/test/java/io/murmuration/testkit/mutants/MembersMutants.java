@@ -179,7 +179,10 @@ final class MembersMutants {
                                 "two lives of one name numbered alike",
                                 "incarnations",
                                 "the answers of one are taken for the other's")
-                        .patch("core/log/Replication.java", "next, life * LIFE_SEQUENCES, now);", "next, 0, now);")
+                        .patch(
+                                "core/log/Replication.java",
+                                "next, incarnation * INCARNATION_SEQUENCES, now);",
+                                "next, 0, now);")
                         .caughtByUnitTest(STORIES + "whatOneLifeIsToldIsNotAnsweredByTheOther"),
                 Mutant.of(
                                 "only the newer life spoken to",

@@ -120,9 +120,9 @@ final class OtherMutants {
                                 "what left in a lost session is said to be gone")
                         .patch(
                                 COMMANDS,
-                                "backlog.removeAll(); inFlight.landAll(); life",
+                                "backlog.removeAll(); inFlight.releaseAll(); life",
                                 "backlog.removeAll(); all.forEach(command -> command.copies.forget());"
-                                        + " inFlight.landAll(); life")
+                                        + " inFlight.releaseAll(); life")
                         .patch(
                                 "core/client/SentCopies.java",
                                 "int sent() {",

@@ -128,7 +128,7 @@ final class PrefixMutants {
                                 "if (!stateless || last.index() < state.tail().base().index()) {",
                                 "if (last.index() < state.tail().base().index()) {")
                         .from(65)
-                        .caughtBy("CORE: what is applied never falls"));
+                        .caughtBy("CORE: the applied index must increase"));
     }
 
     static List<Mutant> recovery() {

@@ -343,7 +343,7 @@ final class SimulationTest {
         assertThatThrownBy(() -> cluster.nodes(0)).hasMessageContaining("1 to 9 nodes, not 0");
         assertThatThrownBy(() -> cluster.groups(9)).hasMessageContaining("1 to 8 groups, not 9");
         assertThatThrownBy(() -> cluster.callers(0)).hasMessageContaining("at least 1 caller");
-        assertThatThrownBy(() -> cluster.lasting(Duration.ZERO)).hasMessageContaining("positive time");
+        assertThatThrownBy(() -> cluster.lasting(Duration.ZERO)).hasMessageContaining("must be positive");
     }
 
     /** A command of the tests. */
