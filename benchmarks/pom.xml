@@ -68,7 +68,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Not for the tests: there it would write a list of no benchmarks, which hides this one. -->
+            <!-- Main sources only: for the tests, JMH would write an empty benchmark list that hides the real one. -->
             <id>default-compile</id>
             <configuration>
               <annotationProcessorPaths combine.children="append">
@@ -83,7 +83,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- What the launcher runs: the jars as they are, since Pekko reads its versions from their manifests. -->
+        <!-- Writes the scripts' class path. The jars are not merged, because Pekko reads its versions from their manifests. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

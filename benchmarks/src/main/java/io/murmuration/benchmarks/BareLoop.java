@@ -9,22 +9,22 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/** The least that a synced append can cost on a disk: one write into a file of zeros, and one force. */
+/** Measures the minimum cost of a durable append on a disk: one write and one fsync. */
 final class BareLoop {
     private static final int FILE_BYTES = 64 << 20;
 
     private BareLoop() {}
 
     /**
-     * What came out.
+     * The result of a run.
      *
-     * @param perSecond forces per second
+     * @param perSecond fsyncs per second
      * @param p50 microseconds
      * @param p99 microseconds
      */
     record Measured(double perSecond, long p50, long p99) {}
 
-    /** Writes and forces for a time, so many bytes each time, over and over the same file. */
+    /** Repeatedly writes and fsyncs the given number of bytes. In a preallocated file, the writes wrap around. */
     static Measured run(Path file, int bytes, boolean preallocated, Duration time) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(bytes);
         Histogram nanos = new Histogram(TimeUnit.MINUTES.toNanos(5), 3);

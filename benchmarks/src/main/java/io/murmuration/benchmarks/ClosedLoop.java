@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Keeps a number of requests open for a time: each answer at once makes the next request. Thread-safe. */
+/** Keeps a fixed number of requests in flight: each reply triggers the next request. Thread-safe. */
 final class ClosedLoop {
     private static final Executor LATER = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
 
@@ -43,7 +43,7 @@ final class ClosedLoop {
                 next(end, ended);
             } else {
                 recorder.failed(failed);
-                // A refusal comes at once; without a pause the loop would only count refusals.
+                // Rejections are immediate, so without a delay the loop would spin on them.
                 LATER.execute(() -> next(end, ended));
             }
         });

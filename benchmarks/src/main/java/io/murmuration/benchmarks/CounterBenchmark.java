@@ -25,46 +25,40 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Some processes keep a counter; one of them, or one more, adds and reads in a closed loop. */
+/** Measures the throughput and latency of a replicated counter, under load from a client process or from the nodes. */
 @Command(
         name = "run",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Measures a counter on some processes of this machine, each with a journal that really forces."
-                + " \"run journal\" measures the journal alone, \"run rules\" single steps,"
-                + " \"run outage\" a node that goes, \"run compare\" other systems beside this one.")
+        description = "Measures a replicated counter on local processes, each with its own journal and real fsyncs."
+                + " \"run journal\" measures the journal alone, \"run state\" large states, \"run rules\" single steps,"
+                + " \"run outage\" failover and catch-up, and \"run compare\" other systems.")
 final class CounterBenchmark implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--nodes", split = ",", description = "How many nodes; several in turn (default 3, --full 3,5).")
+    @Option(names = "--nodes", split = ",", description = "Cluster sizes to measure (default 3, --full 3,5).")
     private @Nullable List<Integer> nodes;
 
-    @Option(
-            names = "--groups",
-            split = ",",
-            description = "How many groups share the load; several in turn (default 1).")
+    @Option(names = "--groups", split = ",", description = "Numbers of groups that share the load (default 1).")
     private List<Integer> groups = List.of(1);
 
     @Option(
             names = "--from",
             split = ",",
-            description = "Whose process makes the load: client (a process without a replica), leader, follower, or"
-                    + " all nodes; several in turn (default client).")
+            description = "The process that generates load: client (a process without a replica), leader, follower, or"
+                    + " all (every node). A list measures each (default client).")
     private List<From> from = List.of(From.CLIENT);
 
     @Option(
             names = "--together",
-            description = "The clusters of --nodes and --groups all run, and take turns under load.")
+            description = "Runs the clusters of --nodes and --groups at the same time and alternates their windows.")
     private boolean together;
 
     @Option(names = "--operations", split = ",", description = Operation.KNOWN + " (default ${DEFAULT-VALUE}).")
     private List<String> operations = List.of("add", "read", "local", "mix");
 
-    @Option(
-            names = "--outstanding",
-            split = ",",
-            description = "How many requests are open (default ${DEFAULT-VALUE}).")
+    @Option(names = "--outstanding", split = ",", description = "Requests in flight (default ${DEFAULT-VALUE}).")
     private List<Integer> outstanding = List.of(1, 16, 64, 256, 1024);
 
     @Option(
@@ -73,49 +67,46 @@ final class CounterBenchmark implements Callable<Integer> {
             description = "Bytes of padding in each command (default 64, --full 64,1024,16384).")
     private @Nullable List<Integer> payloads;
 
-    @Option(
-            names = "--half",
-            description = "After each window one more with half as many requests per second, at fixed times.")
+    @Option(names = "--half", description = "Follows each window with one at half its rate, on a fixed schedule.")
     private boolean half;
 
-    @Option(names = "--seconds", description = "Length of a window (default ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", description = "Window length in seconds (default ${DEFAULT-VALUE}).")
     private double seconds = 5;
 
     @Option(names = "--warm-up", description = "Seconds of load before the first window (default ${DEFAULT-VALUE}).")
     private double warmUp = 20;
 
-    @Option(names = "--repeat", description = "Windows of each kind, in turn (default 1, --full 3).")
+    @Option(names = "--repeat", description = "Rounds over all windows (default 1, --full 3).")
     private @Nullable Integer repeat;
 
-    @Option(names = "--full", description = "The whole table: some 22 minutes.")
+    @Option(names = "--full", description = "Measures the whole table, in about 22 minutes.")
     private boolean full;
 
     @Option(
             names = "--others-max",
-            description =
-                    "A window in which everything else used more of the machine, in percent of one core, is marked"
-                            + " with * (default ${DEFAULT-VALUE}).")
+            description = "Marks a window with * if other work used more than this percentage of a core" + " (default"
+                    + " ${DEFAULT-VALUE}).")
     private long othersMax = 10;
 
-    @Option(names = "--json", description = "Also writes the report into this file.")
+    @Option(names = "--json", description = "Also writes the report to this file.")
     private @Nullable Path json;
 
-    @Option(names = "--picture", description = "Draws throughput and latency into this file, as SVG.")
+    @Option(names = "--picture", description = "Writes an SVG chart of throughput and latency to this file.")
     private @Nullable Path picture;
 
     @Option(names = "--heap", description = "Heap of each process (default ${DEFAULT-VALUE}).")
     private String heap = "1g";
 
-    @Option(names = "--dir", description = "A folder on the disk to measure (default: the temporary folder).")
+    @Option(names = "--dir", description = "A directory on the disk to measure (default: the temporary directory).")
     private Path folder = Path.of(System.getProperty("java.io.tmpdir"));
 
-    @Option(names = "-D", description = "Any setting of the nodes, for example -Dmurmuration.election-timeout=1s.")
+    @Option(names = "-D", description = "A setting for the nodes, for example -Dmurmuration.election-timeout=1s.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(
             names = "-J",
             parameterConsumer = JvmOption.class,
-            description = "Any option of the JVMs, for example -J-XX:+UseParallelGC.")
+            description = "A JVM option, for example -J-XX:+UseParallelGC.")
     private List<String> jvm = new ArrayList<>();
 
     private CounterBenchmark() {}
@@ -143,7 +134,7 @@ final class CounterBenchmark implements Callable<Integer> {
         try {
             measureAll(asked, windows, out);
         } catch (Exception failure) {
-            // What was measured until then may have taken half an hour.
+            // Keep the results so far, which may have taken half an hour.
             if (!windows.isEmpty()) {
                 report(windows, out);
             }
@@ -175,7 +166,7 @@ final class CounterBenchmark implements Callable<Integer> {
         }
     }
 
-    /** Starts one after the other and warms it up; all of them end behind the body. */
+    /** Starts and warms up the clusters one by one, runs the body, then stops them all. */
     private void withAll(List<Setup> setups, List<CounterCluster> running, List<Operation> asked, JvmCluster.Body body)
             throws Exception {
         if (running.size() == setups.size()) {
@@ -197,11 +188,11 @@ final class CounterBenchmark implements Callable<Integer> {
         require(
                 List.of(From.CLIENT, From.ALL).containsAll(from)
                         || groups.stream().allMatch(count -> count == 1),
-                "Several groups have several leaders; say --from client or --from all.");
+                "Several groups have several leaders. Use --from client or --from all.");
         require(
                 nodes().stream().allMatch(count -> count > 1)
                         || List.of(From.LEADER, From.ALL).containsAll(from),
-                "One node alone has no follower; say --from leader.");
+                "A single node has no follower. Use --from leader.");
         require(outstanding.stream().allMatch(open -> open > 0), "--outstanding must be positive.");
         require(payloads().stream().allMatch(bytes -> bytes >= 0), "--payloads must not be negative.");
         require(repeat() > 0, "--repeat must be positive.");
@@ -232,10 +223,11 @@ final class CounterBenchmark implements Callable<Integer> {
     }
 
     private List<String> jvmOptions() {
-        return JvmOption.behind(List.of("-Xmx" + heap, "-XX:-UsePerfData", "-Djava.net.preferIPv4Stack=true"), jvm);
+        return JvmOption.withDefaults(
+                List.of("-Xmx" + heap, "-XX:-UsePerfData", "-Djava.net.preferIPv4Stack=true"), jvm);
     }
 
-    /** By the work that is measured: what is compiled for small batches is not what large ones need. */
+    /** Warms up with the measured workloads, because the JIT compiles differently for small and large batches. */
     private void warmUp(CounterCluster cluster, List<Operation> asked) throws Exception {
         List<Load> loads = loads(asked, payloads().subList(0, 1));
         for (Load load : loads) {
@@ -243,10 +235,10 @@ final class CounterBenchmark implements Callable<Integer> {
         }
     }
 
-    /** What any cluster may be asked in a window. */
+    /** The workload of a window, independent of the cluster. */
     private record Load(From from, Operation operation, int payload, int open) {}
 
-    /** What has no commands is the same with any payload. */
+    /** Lists the workloads. Those without commands run once, not once per payload size. */
     private List<Load> loads(List<Operation> asked, List<Integer> sizes) {
         List<Load> loads = new ArrayList<>();
         for (Operation operation : asked) {
@@ -323,12 +315,12 @@ final class CounterBenchmark implements Callable<Integer> {
         }
         long disturbed = windows.stream().filter(Window::disturbed).count();
         if (disturbed > 0) {
-            out.println("* In " + disturbed + " of " + windows.size() + " windows everything else used more than "
-                    + othersMax + " % of a core: their figures say little.");
+            out.println("* In " + disturbed + " of " + windows.size() + " windows other work used more than "
+                    + othersMax + " % of a core, so their figures are unreliable.");
         }
         if (windows.stream().anyMatch(Window::stolen)) {
-            out.println("Where time was stolen, the host of this virtual machine let none of its processes run for some"
-                    + " milliseconds at a time: p99 tells of that, too.");
+            out.println("In windows with stolen time, the host paused this virtual machine for several"
+                    + " milliseconds at a time, which inflates p99.");
         }
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("benchmark", "counter");

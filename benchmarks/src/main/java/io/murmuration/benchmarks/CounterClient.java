@@ -3,7 +3,7 @@ package io.murmuration.benchmarks;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.testkit.jvm.JvmChild;
 
-/** A process without a replica of the counter, which makes load when it is asked to. */
+/** A client process without a replica, which generates load on request. */
 final class CounterClient {
     private CounterClient() {}
 

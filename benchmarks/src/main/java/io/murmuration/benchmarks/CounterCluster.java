@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The processes that keep a counter, and the one that asks them. */
+/** Runs the counter's node processes and an optional client process. */
 final class CounterCluster implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(2);
     private static final String CLIENT = "client";
@@ -26,15 +26,15 @@ final class CounterCluster implements AutoCloseable {
     private final List<JvmNode> nodes = new ArrayList<>();
     private final @Nullable JvmNode client;
 
-    /** Whose process makes the load. */
+    /** The process that generates the load. */
     enum From {
         /** A process without a replica. */
         CLIENT,
-        /** The leader's. */
+        /** The leader. */
         LEADER,
-        /** A follower's. */
+        /** One follower. */
         FOLLOWER,
-        /** Those of all nodes, each its share. */
+        /** All nodes, in equal shares. */
         ALL;
 
         @Override
@@ -44,14 +44,14 @@ final class CounterCluster implements AutoCloseable {
     }
 
     /**
-     * How the processes are run.
+     * The configuration of a cluster.
      *
-     * @param nodes how many nodes there are
-     * @param groups how many groups each of them has
-     * @param client whether there is a process without a replica
-     * @param folder on the disk to measure
-     * @param jvm options of the JVMs
-     * @param settings settings of the nodes and the client
+     * @param nodes the cluster size
+     * @param groups the number of groups on each node
+     * @param client whether to start a process without a replica
+     * @param folder a directory on the disk to measure
+     * @param jvm JVM options
+     * @param settings settings for the nodes and the client
      */
     record Setup(int nodes, int groups, boolean client, Path folder, List<String> jvm, Map<String, String> settings) {}
 
@@ -94,7 +94,7 @@ final class CounterCluster implements AutoCloseable {
         return options.toArray(String[]::new);
     }
 
-    /** Starts all processes and does what is to be done with them; what they printed goes with a failure. */
+    /** Starts all processes and runs the body. A failure includes their output. */
     void run(JvmCluster.Body body) throws Exception {
         cluster.run(() -> {
             cluster.startAll(START);
@@ -102,12 +102,12 @@ final class CounterCluster implements AutoCloseable {
         });
     }
 
-    /** All processes, in the order of {@link #processes}. */
+    /** Returns the names of all processes, in the order of {@link #processes}. */
     List<String> names() {
         return cluster.nodes().stream().map(JvmNode::name).toList();
     }
 
-    /** All processes, and this one, which only waits. */
+    /** Returns the cluster's processes, followed by this one. */
     Stream<ProcessHandle> processes() {
         return Stream.concat(cluster.nodes().stream().map(JvmNode::handle), Stream.of(ProcessHandle.current()));
     }
@@ -116,7 +116,7 @@ final class CounterCluster implements AutoCloseable {
         return setup;
     }
 
-    /** The processes that make load of this kind: without a replica there is nothing to be read locally. */
+    /** Returns the processes that generate a load. The client has no replica, so a follower makes its local reads. */
     List<JvmNode> asking(From from, Operation operation, String leader) {
         return switch (from) {
             case CLIENT -> operation.local() ? asking(From.FOLLOWER, operation, leader) : List.of(client());
@@ -130,7 +130,6 @@ final class CounterCluster implements AutoCloseable {
         };
     }
 
-    /** A node by its name. */
     JvmNode node(String name) {
         return nodes.stream()
                 .filter(node -> node.name().equals(name))
@@ -138,9 +137,9 @@ final class CounterCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** The process without a replica, if there is one. */
+    /** Returns the client process, which the setup must include. */
     JvmNode client() {
-        return Objects.requireNonNull(client, "A cluster with a client was asked for.");
+        return Objects.requireNonNull(client, "This cluster has no client process.");
     }
 
     /** All nodes, without the client. */
@@ -148,14 +147,17 @@ final class CounterCluster implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
-    /** Shared among processes: so many requests are open, or, unless that is 0, so many are made per second. */
+    /**
+     * Splits a load among processes: {@code perSecond} requests per second or, if that is 0, a closed loop with
+     * {@code open} requests in flight.
+     */
     static Recorder.Measured load(
             List<JvmNode> processes, Operation operation, int open, int payload, Duration time, long perSecond)
             throws Exception {
         int count = processes.size();
         List<CompletableFuture<String>> loads = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            // These shares add up to the whole, also where it cannot be divided evenly.
+            // The shares add up to the total even if it does not divide evenly.
             int share = perSecond == 0 ? (open + i) / count : 0;
             loads.add(processes
                     .get(i)
@@ -168,16 +170,16 @@ final class CounterCluster implements AutoCloseable {
         return all;
     }
 
-    /** What came out of a load that takes so long. */
+    /** Waits for the result of a load of the given duration. */
     static Recorder.Measured measured(CompletableFuture<String> load, Duration time) throws Exception {
         String answer = load.get(time.toSeconds() + 60, TimeUnit.SECONDS);
         if (answer.startsWith("!")) {
-            throw new IllegalStateException("The load could not be made: " + answer);
+            throw new IllegalStateException("The load generator failed: " + answer);
         }
         return new ObjectMapper().readValue(answer, Recorder.Measured.class);
     }
 
-    /** Who leads, as soon as all nodes say the same. */
+    /** Waits until all nodes report the same leader, and returns its name. */
     String leader() throws Exception {
         long end = System.nanoTime() + START.toNanos();
         while (System.nanoTime() < end) {
@@ -190,7 +192,7 @@ final class CounterCluster implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(200);
         }
-        throw new IllegalStateException("The nodes do not agree who leads within " + START.toSeconds() + " s.");
+        throw new IllegalStateException("The nodes did not agree on a leader within " + START.toSeconds() + " s.");
     }
 
     @Override

@@ -15,32 +15,27 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Makes the load in the process in which it runs, and says what came out. Thread-safe. */
+/** Generates load in the current process and reports the result. Thread-safe. */
 final class CounterLoad {
-    /** The setting that says how many groups there are. */
+    /** The setting for the number of groups. */
     static final String GROUPS = "benchmark.groups";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final List<Asked> groups;
+    private final List<Target> groups;
 
-    private CounterLoad(List<Asked> groups) {
+    private CounterLoad(List<Target> groups) {
         this.groups = groups;
     }
 
-    /** One group, as this process asks it. */
-    private record Asked(GroupClient client, Supplier<CompletionStage<?>> read, Supplier<CompletionStage<?>> local) {}
+    /** The ways in which this process can call one group. */
+    private record Target(GroupClient client, Supplier<CompletionStage<?>> read, Supplier<CompletionStage<?>> local) {}
 
-    /**
-     * Adds.
-     *
-     * @param amount how much
-     * @param padding makes the command as large as a real one
-     */
+    /** Adds to the counter. The padding brings the command to a realistic size. */
     @SuppressWarnings("ArrayRecordComponent") // Encoded, never compared.
     record Add(long amount, byte[] padding) implements Command<Long> {}
 
-    /** How much was added. */
+    /** Reads the counter. */
     record Count() implements Query<Long> {}
 
     static StateMachine<Long> machine() {
@@ -57,29 +52,28 @@ final class CounterLoad {
                 .toList();
     }
 
-    /** Of a process with replicas. */
+    /** Creates the generator for a process with replicas. */
     static CounterLoad on(List<Replica<Long>> replicas) {
         return new CounterLoad(replicas.stream()
-                .map(replica ->
-                        new Asked(replica, () -> replica.read(count -> count), () -> replica.readLocal(count -> count)))
+                .map(replica -> new Target(
+                        replica, () -> replica.read(count -> count), () -> replica.readLocal(count -> count)))
                 .toList());
     }
 
-    /** Of a process without a replica. */
+    /** Creates the generator for a process without replicas. */
     static CounterLoad from(List<GroupClient> clients) {
         return new CounterLoad(clients.stream()
-                .map(client -> new Asked(client, () -> client.query(new Count()), () -> {
+                .map(client -> new Target(client, () -> client.query(new Count()), () -> {
                     throw new IllegalStateException("A process without a replica has no state to read.");
                 }))
                 .toList());
     }
 
     /**
-     * Carries out what the process is asked for.
+     * Runs a load.
      *
-     * @param request operation, requests that are open, bytes of padding, milliseconds and requests per second, as
-     *     {@link #request} says it
-     * @return what came out, as JSON
+     * @param request the workload, as encoded by {@link #request}
+     * @return the result as JSON
      */
     CompletionStage<String> run(String request) {
         String[] words = request.split(" ", -1);
@@ -95,14 +89,14 @@ final class CounterLoad {
         return measured.thenApply(CounterLoad::json);
     }
 
-    /** How to ask for it; {@code perSecond} is 0 for a closed loop. */
+    /** Encodes a workload for {@link #run}. {@code perSecond} is 0 for a closed loop. */
     static String request(Operation operation, int outstanding, int payload, Duration time, long perSecond) {
         return operation.name() + " " + outstanding + " " + payload + " " + time.toMillis() + " " + perSecond;
     }
 
     private CompletionStage<?> next(Operation operation, Add add, int number) {
-        // One further each hundred: where a hundred groups are asked, none of them is only read.
-        Asked group = groups.get(Math.floorMod(number + number / 100, groups.size()));
+        // Shift by one every 100 requests, so that with 100 groups no group gets only reads.
+        Target group = groups.get(Math.floorMod(number + number / 100, groups.size()));
         if (!operation.reads(number)) {
             return group.client().ask(add);
         }
@@ -113,7 +107,7 @@ final class CounterLoad {
         try {
             return JSON.writeValueAsString(measured);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("What was measured cannot be written as JSON.", e);
+            throw new IllegalStateException("Cannot write the result as JSON.", e);
         }
     }
 }

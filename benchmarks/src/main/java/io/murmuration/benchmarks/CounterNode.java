@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** One node of the counter as a process, which also makes load when it is asked to. */
+/** A node process of the counter, which also generates load on request. */
 final class CounterNode {
-    /** Asks whom this node takes for the leader; of several groups, of the first. */
+    /** Requests the first group's leader, as this node knows it. */
     static final String LEADER = "leader";
-    /** Asks how far this node has applied the log of the first group. */
+    /** Requests this node's applied index in the first group. */
     static final String APPLIED = "applied";
-    /** Asks how far the first group's log is committed, as far as this node knows. */
+    /** Requests this node's commit index in the first group. */
     static final String COMMITTED = "committed";
 
     private CounterNode() {}

@@ -8,14 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Counters by key, immutable: a change copies a 64th of them. Of 1,000 counters that takes a quarter of the time of a
- * balanced tree, and three times that of a HashMap, which other systems' state machines change.
+ * An immutable table of counters. An update copies one of its 64 parts. With 1,000 counters, that takes a quarter of
+ * the time of a balanced tree, and three times that of the HashMap in the other systems' state machines.
  */
 final class Counters {
     private static final int PARTS_BITS = 6;
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
-    /** Each part holds a key, its value, the next key, and so on. */
+    /** Each part holds alternating keys and values. */
     private final long[][] parts;
 
     private final long sum;
@@ -75,7 +75,7 @@ final class Counters {
         return (int) ((key * GOLDEN) >>> (Long.SIZE - PARTS_BITS));
     }
 
-    /** Where the key stands, or its end. */
+    /** Returns the key's position, or the part's length if it is absent. */
     private static int find(long[] part, long key) {
         int at = 0;
         while (at < part.length && part[at] != key) {

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * CPU times at one moment.
+ * Cumulative CPU times at one moment.
  *
  * @param at {@link System#nanoTime}
- * @param processes what each of the benchmark's processes has used so far
- * @param machine what the whole machine has used so far; zero where there is no {@code /proc/stat}
- * @param stolen what the host of this virtual machine has kept it from using so far
+ * @param processes the time used by each of the benchmark's processes
+ * @param machine the time used by the whole machine, or zero without {@code /proc/stat}
+ * @param stolen the steal time: how long the host kept this virtual machine from running
  */
 record CpuTimes(long at, List<Duration> processes, Duration machine, Duration stolen) {
     private static final Path STAT = Path.of("/proc/stat");
@@ -33,7 +33,7 @@ record CpuTimes(long at, List<Duration> processes, Duration machine, Duration st
         return new CpuTimes(System.nanoTime(), used, machine[0], machine[1]);
     }
 
-    /** Each process's use since then. */
+    /** Returns each process's CPU time since an earlier sample. */
     List<Duration> since(CpuTimes before) {
         List<Duration> used = new ArrayList<>();
         for (int i = 0; i < processes.size(); i++) {
@@ -42,7 +42,7 @@ record CpuTimes(long at, List<Duration> processes, Duration machine, Duration st
         return used;
     }
 
-    /** What others have used since then, in percent of one core; -1 where nobody can tell. */
+    /** Returns the background load since an earlier sample, in percent of one core, or -1 if unknown. */
     long othersPercent(CpuTimes before) {
         if (machine.isZero()) {
             return -1;
@@ -52,12 +52,12 @@ record CpuTimes(long at, List<Duration> processes, Duration machine, Duration st
         return Math.max(0, others.toNanos() * 100 / Math.max(1, at - before.at()));
     }
 
-    /** What the host has kept from this virtual machine since then, in percent of one core. */
+    /** Returns the steal time since an earlier sample, in percent of one core. */
     long stolenPercent(CpuTimes before) {
         return stolen.minus(before.stolen()).toNanos() * 100 / Math.max(1, at - before.at());
     }
 
-    /** What was used, and what was stolen. */
+    /** Returns the machine's busy time and steal time. */
     private static Duration[] machineNow() {
         try (Stream<String> lines = Files.lines(STAT, StandardCharsets.US_ASCII)) {
             String[] fields = lines.findFirst().orElse("").split("\\s+", -1);

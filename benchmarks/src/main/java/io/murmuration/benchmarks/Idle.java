@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What one node has used in one window in which nobody asked anything, as it goes into the report.
+ * One node's resource use in one idle window, as reported.
  *
- * @param node its name
- * @param groups how many groups run on it
+ * @param node the node's name
+ * @param groups the number of groups on it
  * @param leads how many of them it leads
  * @param cpuPercent CPU time in percent of one core
- * @param together messages per second that carry what many groups have to say
- * @param ofGroups other messages of groups per second
+ * @param together messages per second that many groups share
+ * @param ofGroups other group messages per second
  * @param others all other messages between nodes per second
- * @param bytes bytes of all these messages per second
- * @param switches times per second that one of its threads gave its core away or lost it; -1 where nobody can tell
+ * @param bytes bytes per second in all these messages
+ * @param switches context switches per second, or -1 if unknown
  */
 record Idle(
         String node,

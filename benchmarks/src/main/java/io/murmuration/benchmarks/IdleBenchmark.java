@@ -25,43 +25,43 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Some processes, each with all of the groups, and nobody who asks anything. */
+/** Measures the cost of idle groups on local processes, each of which runs all groups. */
 @Command(
         name = "idle",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Measures what groups cost that nobody asks anything, on some processes of this machine.")
+        description = "Measures the CPU time, messages and context switches of idle groups on local processes.")
 final class IdleBenchmark implements Callable<Integer> {
     private static final Duration START = Duration.ofMinutes(3);
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--groups", description = "How many groups each node has (default ${DEFAULT-VALUE}).")
+    @Option(names = "--groups", description = "Groups per node (default ${DEFAULT-VALUE}).")
     private int groups = 100;
 
-    @Option(names = "--nodes", description = "How many nodes (default ${DEFAULT-VALUE}).")
+    @Option(names = "--nodes", description = "Cluster size (default ${DEFAULT-VALUE}).")
     private int count = 3;
 
-    @Option(names = "--seconds", description = "Length of a window (default ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", description = "Window length in seconds (default ${DEFAULT-VALUE}).")
     private double seconds = 30;
 
     @Option(names = "--warm-up", description = "Seconds of idling before the first window (default ${DEFAULT-VALUE}).")
     private double warmUp = 30;
 
-    @Option(names = "--repeat", description = "How many windows (default ${DEFAULT-VALUE}).")
+    @Option(names = "--repeat", description = "Number of windows (default ${DEFAULT-VALUE}).")
     private int repeat = 1;
 
-    @Option(names = "--dir", description = "A folder for the nodes' disks (default: the temporary folder).")
+    @Option(names = "--dir", description = "A directory for the nodes' data (default: the temporary directory).")
     private Path folder = Path.of(System.getProperty("java.io.tmpdir"));
 
-    @Option(names = "-D", description = "Any setting of the nodes, for example -Dmurmuration.election-timeout=1s.")
+    @Option(names = "-D", description = "A setting for the nodes, for example -Dmurmuration.election-timeout=1s.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(
             names = "-J",
             parameterConsumer = JvmOption.class,
-            description = "Any option of the nodes' JVMs, for example -J-XX:TieredStopAtLevel=1.")
+            description = "A JVM option for the nodes, for example -J-XX:TieredStopAtLevel=1.")
     private List<String> options = new ArrayList<>();
 
     private IdleBenchmark() {}
@@ -83,7 +83,7 @@ final class IdleBenchmark implements Callable<Integer> {
         require(repeat > 0, "--repeat is " + repeat + "; it must be positive.");
         List<Idle> windows = new ArrayList<>();
         try (JvmCluster cluster = JvmCluster.createIn(folder)) {
-            List<String> jvm = JvmOption.behind(
+            List<String> jvm = JvmOption.withDefaults(
                     List.of("-Xmx512m", "-XX:-UsePerfData", "-Djava.net.preferIPv4Stack=true"), options);
             cluster.options(jvm.toArray(String[]::new));
             cluster.run(() -> {
@@ -146,7 +146,7 @@ final class IdleBenchmark implements Callable<Integer> {
             }
             pause(0.5);
         }
-        throw new IllegalStateException("Not all groups have a leader within " + START.toSeconds() + " s.");
+        throw new IllegalStateException("Not all groups elected a leader within " + START.toSeconds() + " s.");
     }
 
     private void measure(List<JvmNode> nodes, List<Idle> windows, PrintWriter out) throws Exception {
@@ -180,7 +180,7 @@ final class IdleBenchmark implements Callable<Integer> {
         }
     }
 
-    /** The nodes, and this process, which only waits. */
+    /** Returns the nodes' processes, followed by this one. */
     private static Stream<ProcessHandle> processes(List<JvmNode> nodes) {
         return Stream.concat(nodes.stream().map(JvmNode::handle), Stream.of(ProcessHandle.current()));
     }
@@ -195,7 +195,7 @@ final class IdleBenchmark implements Callable<Integer> {
         return counts;
     }
 
-    /** Of all threads of a process; -1 where there is no {@code /proc}. */
+    /** Returns the context switches of all threads of a process, or -1 without {@code /proc}. */
     private static long switches(JvmNode node) {
         Path tasks = Path.of("/proc", String.valueOf(node.handle().pid()), "task");
         try (Stream<Path> threads = Files.list(tasks)) {
@@ -208,7 +208,7 @@ final class IdleBenchmark implements Callable<Integer> {
         }
     }
 
-    /** A thread that has ended meanwhile has none. */
+    /** Returns no lines for a thread that has already exited. */
     private static Stream<String> lines(Path file) {
         try {
             return Files.readAllLines(file, StandardCharsets.US_ASCII).stream();
@@ -231,7 +231,7 @@ final class IdleBenchmark implements Callable<Integer> {
 
     private static String checked(String answer, String request) {
         if (answer.startsWith("!")) {
-            throw new IllegalStateException("A node could not " + request + ": " + answer);
+            throw new IllegalStateException("The request \"" + request + "\" failed on a node: " + answer);
         }
         return answer;
     }

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** One node as a process, with as many groups as it is told to start. */
+/** A node process that starts groups on request. */
 final class IdleNode {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final List<Replica<Long>> groups = new ArrayList<>();
 
     private IdleNode() {}
 
-    /** One more. */
+    /** Increments the counter. */
     record Add() implements Command<Long> {}
 
     public static void main(String[] options) {
@@ -56,12 +56,12 @@ final class IdleNode {
     private CompletionStage<String> addAll() {
         CompletableFuture<String> all = CompletableFuture.completedFuture("added");
         for (Replica<Long> group : groups) {
-            all = all.thenCombine(group.ask(new Add(), PATIENCE), (before, sum) -> before);
+            all = all.thenCombine(group.ask(new Add(), TIMEOUT), (before, sum) -> before);
         }
         return all;
     }
 
-    /** Of how many groups this node knows a leader, and how many it leads. */
+    /** Returns the number of groups with a known leader, and the number that this node leads. */
     private CompletionStage<String> led() {
         CompletableFuture<int[]> all = CompletableFuture.completedFuture(new int[2]);
         for (Replica<Long> group : groups) {

@@ -43,40 +43,40 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Persistent actors write to the embedded journal in one process, beside a bare loop on the same disk. */
+/** Measures writes to the embedded journal, with and without Pekko, against a bare fsync loop on the same disk. */
 @Command(
         name = "run journal",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Measures durable events through Pekko Persistence and the embedded journal.")
 final class JournalBenchmark implements Callable<Integer> {
-    /** What a record takes besides its event, nearly: the frame, the plugin's head with the writer's uuid. */
+    /** The approximate overhead of a record: the frame, and the plugin's header with the writer's UUID. */
     private static final int OVERHEAD_BYTES = 120;
 
     private static final int LOAD_BYTES = 8 << 10;
 
-    /** What a journal keeps while it is written to: less than two segments, so that the third is one that was used. */
+    /** The bytes retained during a run. This is less than two segments, so that the third is a recycled one. */
     private static final long KEPT_BYTES = 64L << 20;
 
     /**
-     * One journal's work.
+     * A journal workload.
      *
-     * @param groups persistence ids that are written to
-     * @param writers writes of each that are open
-     * @param batch entries in each write
+     * @param groups the number of persistence ids
+     * @param writers writes in flight per persistence id
+     * @param batch entries per write
      */
     private record Case(int groups, int writers, int batch) {
         int open() {
             return groups * writers;
         }
 
-        /** Entries of one force: of two writes of a group one waits while the other is forced. */
-        int forcedTogether() {
+        /** Returns the entries per fsync. Of a group's two writes, one waits while the other is fsynced. */
+        int entriesPerFsync() {
             return groups * (writers == 2 ? 1 : writers) * batch;
         }
     }
 
-    /** A replica hands over batches of its log, two at a time at most; the case of 64 writers does without batches. */
+    /** A replica writes batches, at most two at a time. The case with 64 writers shows the cost without batching. */
     private static final List<Case> CASES = List.of(
             new Case(1, 1, 1),
             new Case(1, 2, 1),
@@ -94,18 +94,16 @@ final class JournalBenchmark implements Callable<Integer> {
     @Option(names = "--payloads", split = ",", description = "Bytes of an entry's command (default ${DEFAULT-VALUE}).")
     private List<Integer> payloads = List.of(64, 1024);
 
-    @Option(names = "--seconds", description = "Length of a window (default ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", description = "Window length in seconds (default ${DEFAULT-VALUE}).")
     private double seconds = 5;
 
     @Option(names = "--warm-up", description = "Seconds of load before the first window (default ${DEFAULT-VALUE}).")
     private double warmUp = 5;
 
-    @Option(
-            names = "--recover",
-            description = "Mebibytes of log of which the recovery is measured at the end (default: none).")
+    @Option(names = "--recover", description = "Also times opening a log of this many MiB (default: none).")
     private int recover;
 
-    @Option(names = "--dir", description = "A folder on the disk to measure (default: the temporary folder).")
+    @Option(names = "--dir", description = "A directory on the disk to measure (default: the temporary directory).")
     private Path folder = Path.of(System.getProperty("java.io.tmpdir"));
 
     private JournalBenchmark() {}
@@ -123,31 +121,31 @@ final class JournalBenchmark implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         if (seconds <= 0 || payloads.stream().anyMatch(bytes -> bytes < 0)) {
             throw new ParameterException(
-                    spec.commandLine(), "--seconds must be positive, and --payloads not negative.");
+                    spec.commandLine(), "--seconds must be positive, and --payloads must not be negative.");
         }
         Files.createDirectories(folder);
-        Path place = Files.createTempDirectory(folder, "murmuration-journal");
+        Path directory = Files.createTempDirectory(folder, "murmuration-journal");
         CountDownLatch deleted = new CountDownLatch(1);
-        endInOrder(deleted);
+        cleanUpOnShutdown(deleted);
         try {
             Map<String, Object> report = new LinkedHashMap<>();
             report.put("benchmark", "journal");
-            report.put("preallocation", preallocation(place, out));
-            List<JournalWindow> windows = windows(place, out);
+            report.put("preallocation", preallocation(directory, out));
+            List<JournalWindow> windows = windows(directory, out);
             report.put("windows", windows);
             if (recover > 0) {
-                report.put("recovery", recovery(place, out));
+                report.put("recovery", recovery(directory, out));
             }
             out.println(new ObjectMapper().writeValueAsString(report));
             return windows.stream().allMatch(window -> window.failures() == 0) ? 0 : 1;
         } finally {
-            delete(place);
+            delete(directory);
             deleted.countDown();
         }
     }
 
-    /** Also at Ctrl-C: what was written may be gigabytes. */
-    private static void endInOrder(CountDownLatch end) {
+    /** Lets the cleanup run on Ctrl-C too, because the files can take gigabytes. */
+    private static void cleanUpOnShutdown(CountDownLatch end) {
         Thread measuring = Thread.currentThread();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             if (end.getCount() > 0) {
@@ -165,19 +163,19 @@ final class JournalBenchmark implements Callable<Integer> {
         }
     }
 
-    /** What zeros that were forced before are worth to a small synced append. */
-    private Map<String, Long> preallocation(Path place, PrintWriter out) throws IOException {
+    /** Measures how much preallocation speeds up a small append with fsync. */
+    private Map<String, Long> preallocation(Path directory, PrintWriter out) throws IOException {
         Duration time = Duration.ofMillis((long) (seconds * 1_000));
-        BareLoop.Measured grown = BareLoop.run(place.resolve("bare"), 200, false, time);
-        BareLoop.Measured zeros = BareLoop.run(place.resolve("bare"), 200, true, time);
-        out.println("one synced append of 200 bytes, p50: " + grown.p50() + " us in a file that grows, " + zeros.p50()
-                + " us in one of zeros");
+        BareLoop.Measured grown = BareLoop.run(directory.resolve("bare"), 200, false, time);
+        BareLoop.Measured zeros = BareLoop.run(directory.resolve("bare"), 200, true, time);
+        out.println("one synced append of 200 bytes, p50: " + grown.p50() + " us in a growing file, " + zeros.p50()
+                + " us in a preallocated one");
         return Map.of("growingP50", grown.p50(), "zerosP50", zeros.p50());
     }
 
-    private List<JournalWindow> windows(Path place, PrintWriter out) throws Exception {
+    private List<JournalWindow> windows(Path directory, PrintWriter out) throws Exception {
         List<JournalWindow> windows = new ArrayList<>();
-        inSystem(place, system -> {
+        inSystem(directory, system -> {
             List<ActorRef> writers = new ArrayList<>();
             for (int i = 0; i < 64; i++) {
                 writers.add(system.actorOf(JournalWriterActor.props("benchmark|" + i, KEPT_BYTES / 64)));
@@ -186,7 +184,7 @@ final class JournalBenchmark implements Callable<Integer> {
             out.println(JournalWindow.HEAD);
             for (int payload : payloads) {
                 for (Case each : CASES) {
-                    windows.add(measure(system, place, writers.subList(0, each.groups()), each, payload));
+                    windows.add(measure(system, directory, writers.subList(0, each.groups()), each, payload));
                     out.println(windows.get(windows.size() - 1).row());
                 }
             }
@@ -194,13 +192,13 @@ final class JournalBenchmark implements Callable<Integer> {
         return windows;
     }
 
-    private JournalWindow measure(ActorSystem system, Path place, List<ActorRef> writers, Case work, int payload)
+    private JournalWindow measure(ActorSystem system, Path directory, List<ActorRef> writers, Case work, int payload)
             throws Exception {
         StoreRecord.EntriesAppended record = batch(work.batch(), payload);
         byte[] encoded = SerializationExtension.get(system).serialize(record).get();
-        int bytes = (encoded.length + OVERHEAD_BYTES) * work.forcedTogether() / work.batch();
-        BareLoop.Measured bare = BareLoop.run(place.resolve("bare"), bytes, true, windowTime());
-        Recorder.Measured engine = engine(place, work, encoded);
+        int bytes = (encoded.length + OVERHEAD_BYTES) * work.entriesPerFsync() / work.batch();
+        BareLoop.Measured bare = BareLoop.run(directory.resolve("bare"), bytes, true, windowTime());
+        Recorder.Measured engine = engine(directory, work, encoded);
         Recorder.Measured measured = load(writers, work.writers(), record, windowTime());
         return new JournalWindow(
                 work.groups(),
@@ -209,7 +207,7 @@ final class JournalBenchmark implements Callable<Integer> {
                 payload,
                 Rate.of(measured.perSecond() * work.batch(), measured.percentile(50), measured.percentile(99)),
                 Rate.of(engine.perSecond() * work.batch(), engine.percentile(50), engine.percentile(99)),
-                Rate.of(bare.perSecond() * work.forcedTogether(), bare.p50(), bare.p99()),
+                Rate.of(bare.perSecond() * work.entriesPerFsync(), bare.p50(), bare.p99()),
                 measured.failures() + engine.failures());
     }
 
@@ -217,9 +215,9 @@ final class JournalBenchmark implements Callable<Integer> {
         return Duration.ofMillis((long) (seconds * 1_000));
     }
 
-    /** The engine alone, in a folder of its own, warm before it is measured. */
-    private Recorder.Measured engine(Path place, Case work, byte[] event) throws Exception {
-        Path engineFolder = place.resolve("engine");
+    /** Warms up and measures the engine alone, in its own directory. */
+    private Recorder.Measured engine(Path directory, Case work, byte[] event) throws Exception {
+        Path engineFolder = directory.resolve("engine");
         try (BareEngine engine = BareEngine.open(engineFolder, work.groups(), KEPT_BYTES / work.groups())) {
             AtomicInteger turn = new AtomicInteger();
             Supplier<CompletionStage<?>> write =
@@ -256,9 +254,9 @@ final class JournalBenchmark implements Callable<Integer> {
         return loop.run(open, time).toCompletableFuture().get(time.toSeconds() + 60, TimeUnit.SECONDS);
     }
 
-    /** Fills a log, closes it, and measures how long it takes to open it again, and to read its files bare. */
-    private Map<String, Object> recovery(Path place, PrintWriter out) throws Exception {
-        Path big = Files.createDirectory(place.resolve("big"));
+    /** Fills and closes a log, then times opening it against just reading its files. */
+    private Map<String, Object> recovery(Path directory, PrintWriter out) throws Exception {
+        Path big = Files.createDirectory(directory.resolve("big"));
         long events = ((long) recover << 20) / (LOAD_BYTES + OVERHEAD_BYTES);
         inSystem(big, system -> {
             List<ActorRef> writers = new ArrayList<>();
@@ -310,16 +308,16 @@ final class JournalBenchmark implements Callable<Integer> {
         return bytes;
     }
 
-    /** What is done while an actor system runs. */
+    /** Code that needs a running actor system. */
     @FunctionalInterface
-    private interface Scene {
-        void play(ActorSystem system) throws Exception;
+    private interface Body {
+        void run(ActorSystem system) throws Exception;
     }
 
-    private static void inSystem(Path place, Scene scene) throws Exception {
+    private static void inSystem(Path directory, Body body) throws Exception {
         Config config = ConfigFactory.parseMap(Map.of(
                         "murmuration.node", "n1",
-                        "murmuration.data-dir", place.resolve("n1").toString(),
+                        "murmuration.data-dir", directory.resolve("n1").toString(),
                         "pekko.persistence.journal.plugin", "murmuration.journal",
                         "pekko.persistence.snapshot-store.plugin", "murmuration.snapshot-store",
                         "pekko.actor.provider", "local",
@@ -328,16 +326,16 @@ final class JournalBenchmark implements Callable<Integer> {
                 .withFallback(ConfigFactory.load());
         ActorSystem system = ActorSystem.create("benchmark", config);
         try {
-            scene.play(system);
+            body.run(system);
         } finally {
-            boolean unused = Thread.interrupted(); // It is waited for all the same.
+            boolean unused = Thread.interrupted(); // Wait for termination even after an interrupt.
             system.terminate();
             system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
         }
     }
 
-    private static void delete(Path place) throws IOException {
-        try (Stream<Path> all = Files.walk(place)) {
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }

@@ -3,16 +3,16 @@ package io.murmuration.benchmarks;
 import java.util.Locale;
 
 /**
- * What one window of writing to a journal has shown, beside the engine alone and a bare loop on the same disk.
+ * The result of one window of journal writes: through Pekko, with the engine alone, and in a bare loop.
  *
- * @param groups how many persistence ids were written to
- * @param writers how many writes of each were open at any time
- * @param batch how many entries of a log each write held
+ * @param groups the number of persistence ids
+ * @param writers writes in flight per persistence id
+ * @param batch log entries per write
  * @param payloadBytes the size of an entry's command
- * @param pekko through a persistent actor and the plugin: from the hand-over to the actor's handler
- * @param engine the same writes given to the storage engine by itself
- * @param bare a loop that writes one batch of each group at a time into a file of zeros, and forces it
- * @param failures writes that failed
+ * @param pekko through a persistent actor and the plugin, from the send until the actor's handler runs
+ * @param engine the same writes, sent directly to the storage engine
+ * @param bare a loop that writes one batch per group to a preallocated file and fsyncs it
+ * @param failures the number of failed writes
  */
 record JournalWindow(
         int groups, int writers, int batch, int payloadBytes, Rate pekko, Rate engine, Rate bare, long failures) {
@@ -36,11 +36,11 @@ record JournalWindow(
             "p99 us");
 
     /**
-     * How fast.
+     * Throughput and latency.
      *
      * @param perSecond durable entries per second
-     * @param p50 one write, in microseconds
-     * @param p99 the same
+     * @param p50 microseconds per write
+     * @param p99 microseconds per write
      */
     record Rate(long perSecond, long p50, long p99) {
         static Rate of(double perSecond, long p50, long p99) {

@@ -7,7 +7,7 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 
-/** Persists what it is sent, answers when that is durable, and deletes behind itself. */
+/** Persists each batch, replies when it is durable, and deletes old events. */
 final class JournalWriterActor extends AbstractPersistentActor {
     private final String id;
     private final long keptBytes;
@@ -23,7 +23,7 @@ final class JournalWriterActor extends AbstractPersistentActor {
         return Props.create(JournalWriterActor.class, () -> new JournalWriterActor(id, keptBytes));
     }
 
-    /** Persists a batch as a replica does; the answer comes from the actor's thread when it is durable. */
+    /** Persists a batch as a replica does. The future completes on the actor's thread once the batch is durable. */
     record Write(StoreRecord.EntriesAppended batch, CompletableFuture<Void> answer) {}
 
     @Override
@@ -58,6 +58,6 @@ final class JournalWriterActor extends AbstractPersistentActor {
 
     @Override
     public void onPersistFailure(Throwable cause, Object event, long sequenceNr) {
-        throw new IllegalStateException("The journal does not take event " + sequenceNr + ".", cause);
+        throw new IllegalStateException("The journal failed to store event " + sequenceNr + ".", cause);
     }
 }

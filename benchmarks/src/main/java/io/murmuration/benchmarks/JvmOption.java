@@ -8,25 +8,28 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Takes what follows {@code -J}, also {@code -Dkey=value}, which looks like an option of the benchmark itself. */
+/** Consumes the argument of {@code -J}, even {@code -Dkey=value}, which looks like an option of the benchmark. */
 final class JvmOption implements IParameterConsumer {
     @Override
     @SuppressWarnings("JdkObsolete") // Picocli's own signature.
     public void consumeParameters(Stack<String> arguments, ArgSpec option, CommandSpec command) {
         if (arguments.isEmpty()) {
-            throw new ParameterException(command.commandLine(), "-J needs an option of the JVM, for example -J-Xss2m.");
+            throw new ParameterException(command.commandLine(), "-J needs a JVM option, for example -J-Xss2m.");
         }
         List<String> options = option.getValue();
         options.add(arguments.pop());
     }
 
-    /** Those that were asked for behind the usual ones, which name no collector: a JVM refuses to start with two. */
-    static List<String> behind(List<String> usual, List<String> asked) {
-        List<String> options = new ArrayList<>(usual);
-        if (asked.stream().noneMatch(option -> option.matches("-XX:\\+Use\\w+GC"))) {
+    /**
+     * Appends the requested options to the defaults, and selects the serial collector unless they name one. A JVM
+     * refuses to start with two.
+     */
+    static List<String> withDefaults(List<String> defaults, List<String> requested) {
+        List<String> options = new ArrayList<>(defaults);
+        if (requested.stream().noneMatch(option -> option.matches("-XX:\\+Use\\w+GC"))) {
             options.add("-XX:+UseSerialGC");
         }
-        options.addAll(asked);
+        options.addAll(requested);
         return options;
     }
 }

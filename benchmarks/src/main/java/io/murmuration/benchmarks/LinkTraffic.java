@@ -3,14 +3,15 @@ package io.murmuration.benchmarks;
 import io.murmuration.actor.transport.Link;
 import java.util.function.ObjIntConsumer;
 
-/** What nodes say to each other beside Artery, for who counts it. */
+/** Observes the messages that nodes send over links, which bypass Artery. */
 public final class LinkTraffic {
     private LinkTraffic() {}
 
     /**
-     * From now on what this process sends by links is told.
+     * Reports each message that this process sends over a link from now on.
      *
-     * @param observer told the path of the recipient below {@code /system/murmuration} and the bytes, on any thread
+     * @param observer receives the recipient's path below {@code /system/murmuration} and the size in bytes, on any
+     *     thread
      */
     public static void tell(ObjIntConsumer<String> observer) {
         Link.observer = observer::accept;

@@ -9,19 +9,19 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The medians of several windows of the same work, each figure by itself. Of an even number of windows it is the lower
- * one of the two in the middle for what should be high, and the higher one for what should be low.
+ * The medians of several windows of one workload, computed separately for each figure. With an even number of windows,
+ * the worse of the two middle values counts.
  *
- * @param work what was done
- * @param windows how many windows there were
+ * @param work the workload
+ * @param windows the number of windows
  * @param disturbed how many of them were disturbed
- * @param perSecond answers per second
- * @param perSecondMin the least of all windows
- * @param perSecondMax the most of all windows
+ * @param perSecond successful requests per second
+ * @param perSecondMin the lowest rate of any window
+ * @param perSecondMax the highest rate of any window
  * @param p50 microseconds
  * @param p99 microseconds
  * @param p999 microseconds
- * @param cpuMicros CPU time per answer in microseconds, of all processes
+ * @param cpuMicros CPU time per request in microseconds, summed over all processes
  */
 record Medians(
         @JsonUnwrapped Window.Work work,
@@ -53,7 +53,7 @@ record Medians(
             "CPU us",
             "windows");
 
-    /** Of all work that was done, in the order in which it was done first. */
+    /** Returns the medians of each workload, in order of first appearance. */
     static List<Medians> of(List<Window> windows) {
         Map<Window.Work, List<Window>> alike = new LinkedHashMap<>();
         windows.forEach(window ->

@@ -8,16 +8,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Asks at fixed times, whether or not what was asked before is answered. Latency counts from the time at which a
- * request was due, so that one that leaves late because others are slow is not taken for a fast one. Thread-safe.
+ * Sends requests on a fixed schedule, without waiting for replies. Latency counts from a request's due time, which
+ * avoids coordinated omission. Thread-safe.
  */
 final class OpenLoop {
-    /** Requests of one millisecond are made together: to wake a thread for each would cost more than its answer. */
+    /** Requests due in the same millisecond are sent together, because a wake-up costs more than a request. */
     private static final long TICK = 1_000_000;
 
     private final Supplier<CompletionStage<?>> request;
     private final Recorder recorder = new Recorder();
-    /** Requests without an answer, and one for the loop itself. */
+    /** Requests in flight, plus one for the loop itself. */
     private final AtomicLong open = new AtomicLong(1);
 
     private final CompletableFuture<Recorder.Measured> ended = new CompletableFuture<>();
@@ -26,7 +26,7 @@ final class OpenLoop {
         this.request = request;
     }
 
-    /** Begins, in a thread of its own. */
+    /** Starts the loop on its own thread. */
     CompletionStage<Recorder.Measured> run(long perSecond, Duration time) {
         Thread thread = new Thread(() -> ask(perSecond, time.toNanos()), "open-loop");
         thread.setDaemon(true);

@@ -1,19 +1,19 @@
 package io.murmuration.benchmarks;
 
 /**
- * What is asked of the counter.
+ * An operation on the counter, or a mix of operations.
  *
- * @param name as it is asked for and reported
- * @param readPercent how many of 100 requests are reads; the others are durable commands
- * @param local whether reads are answered from the state as it is in the process that asks; else they are linearizable
+ * @param name the name on the command line and in the report
+ * @param readPercent the percentage of reads; the other requests are durable commands
+ * @param local whether reads use the local replica's state instead of being linearizable
  */
 record Operation(String name, int readPercent, boolean local) {
-    /** In words, for whoever names another one. */
+    /** The valid names, for help and error messages. */
     static final String KNOWN = "add, read, local, mix (which is mix:90) or mix:PERCENT of reads, 1 to 99";
 
     private static final String MIX = "mix:";
     private static final int PERCENT = 100;
-    /** Has no divisor in common with 100: so often, one after the other, reads and commands are spread evenly. */
+    /** Coprime to 100, so that consecutive requests spread reads and commands evenly. */
     private static final int STEP = 37;
 
     static Operation of(String name) {
@@ -30,15 +30,17 @@ record Operation(String name, int readPercent, boolean local) {
         if (name.matches("mix:[1-9][0-9]?")) {
             return new Operation(name, Integer.parseInt(name.substring(MIX.length())), false);
         }
-        throw new IllegalArgumentException("\"" + name + "\" is no operation; take " + KNOWN + ".");
+        throw new IllegalArgumentException("Unknown operation \"" + name + "\". Use " + KNOWN + ".");
     }
 
-    /** Whether it has commands, so that their size makes a difference. */
+    /** Whether it includes commands, so that the payload size matters. */
     boolean writes() {
         return readPercent < PERCENT;
     }
 
-    /** Whether the request of this number is a read: of 100 in a row as many as were asked for. */
+    /**
+     * Whether the request with this number is a read. Any 100 consecutive requests contain {@code readPercent} reads.
+     */
     boolean reads(int number) {
         return Math.floorMod(number * STEP, PERCENT) < readPercent;
     }

@@ -22,18 +22,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Takes a node out of three while one more process asks them, and measures what that process feels of it. */
+/** Kills or pauses one of three nodes under load, and measures the effect on a client process. */
 @Command(
         name = "run outage",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Takes a node out of three under load and measures for how long nothing was answered, or how long"
+        description = "Kills or pauses one of three nodes under load, and measures the time without a reply or how long"
                 + " the node needs to catch up.")
 final class OutageBenchmark implements Callable<Integer> {
     private static final Operation ADD = Operation.of("add");
     private static final Duration SHORT = Duration.ofSeconds(1);
-    private static final long PATIENCE_SECONDS = 120;
-    /** A follower under load is always some commands behind what its leader has just committed. */
+    private static final long TIMEOUT_SECONDS = 120;
+    /** Under load, a follower always trails the leader's commit index by some commands. */
     private static final long SLACK = 2_048;
 
     @Spec
@@ -41,15 +41,15 @@ final class OutageBenchmark implements Callable<Integer> {
 
     @Option(
             names = "--how",
-            description = "kill: the leader's process ends (SIGKILL); stop: it stands still (SIGSTOP); back: a follower"
-                    + " that was killed comes back; wake: a follower that stood still goes on, so that no JVM"
-                    + " starts meanwhile (default ${DEFAULT-VALUE}).")
+            description = "kill: kills the leader (SIGKILL); stop: pauses it (SIGSTOP); back: restarts a killed"
+                    + " follower; wake: resumes a paused follower, which excludes JVM startup" + " (default"
+                    + " ${DEFAULT-VALUE}).")
     private String how = "kill";
 
-    @Option(names = "--times", description = "How often (default ${DEFAULT-VALUE}).")
+    @Option(names = "--times", description = "Number of outages (default ${DEFAULT-VALUE}).")
     private int times = 5;
 
-    @Option(names = "--outstanding", description = "How many requests are open (default ${DEFAULT-VALUE}).")
+    @Option(names = "--outstanding", description = "Requests in flight (default ${DEFAULT-VALUE}).")
     private int outstanding = 64;
 
     @Option(names = "--payload", description = "Bytes of padding in each command (default ${DEFAULT-VALUE}).")
@@ -57,36 +57,36 @@ final class OutageBenchmark implements Callable<Integer> {
 
     @Option(
             names = "--away",
-            description = "back, wake: seconds for which the follower is gone (default ${DEFAULT-VALUE}).")
+            description = "back, wake: seconds for which the follower is down (default ${DEFAULT-VALUE}).")
     private int away = 60;
 
     @Option(
             names = "--seconds",
-            description = "Seconds of load around each outage, which comes when a quarter has passed; back, wake:"
+            description = "Seconds of load around each outage, which begins after the first quarter; back, wake:"
                     + " before and after the return (default ${DEFAULT-VALUE}).")
     private int seconds = 8;
 
-    @Option(names = "--warm-up", description = "Seconds of load before the first time (default ${DEFAULT-VALUE}).")
+    @Option(names = "--warm-up", description = "Seconds of load before the first outage (default ${DEFAULT-VALUE}).")
     private int warmUp = 20;
 
     @Option(
             names = "--between",
-            description = "kill, stop: seconds of load between two times (default ${DEFAULT-VALUE}).")
+            description = "kill, stop: seconds of load between two outages (default ${DEFAULT-VALUE}).")
     private int between = 10;
 
     @Option(names = "--heap", description = "Heap of each process (default ${DEFAULT-VALUE}).")
     private String heap = "1g";
 
-    @Option(names = "--dir", description = "A folder on the disk to measure (default: the temporary folder).")
+    @Option(names = "--dir", description = "A directory on the disk to measure (default: the temporary directory).")
     private Path folder = Path.of(System.getProperty("java.io.tmpdir"));
 
-    @Option(names = "-D", description = "Any setting of the nodes, for example -Dmurmuration.election-timeout=1s.")
+    @Option(names = "-D", description = "A setting for the nodes, for example -Dmurmuration.election-timeout=1s.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(
             names = "-J",
             parameterConsumer = JvmOption.class,
-            description = "Any option of the JVMs, for example -J-XX:+UseParallelGC.")
+            description = "A JVM option, for example -J-XX:+UseParallelGC.")
     private List<String> jvm = new ArrayList<>();
 
     private OutageBenchmark() {}
@@ -112,7 +112,7 @@ final class OutageBenchmark implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(),
                     "--times, --outstanding, --away, --seconds and --between must be positive,"
-                            + " --payload not negative.");
+                            + " and --payload must not be negative.");
         }
         List<String> options = new ArrayList<>(List.of("-Xmx" + heap, "-Djava.net.preferIPv4Stack=true"));
         options.addAll(jvm);
@@ -124,14 +124,14 @@ final class OutageBenchmark implements Callable<Integer> {
                 if (how.equals("back") || how.equals("wake")) {
                     comeBack(cluster, out);
                 } else {
-                    silence(cluster, out);
+                    failover(cluster, out);
                 }
             });
         }
         return 0;
     }
 
-    /** The client makes it, whoever leads. */
+    /** Generates load from the client, so that it does not depend on which node leads. */
     private Recorder.Measured load(CounterCluster cluster, Duration time) throws Exception {
         return CounterCluster.load(List.of(cluster.client()), ADD, outstanding, payload, time, 0);
     }
@@ -156,13 +156,13 @@ final class OutageBenchmark implements Callable<Integer> {
         }
     }
 
-    /** The longest time without an answer while the leader is gone. */
-    private void silence(CounterCluster cluster, PrintWriter out) throws Exception {
+    /** Measures the longest time without a reply after the leader fails. */
+    private void failover(CounterCluster cluster, PrintWriter out) throws Exception {
         List<Double> gaps = new ArrayList<>();
         Duration time = Duration.ofSeconds(seconds);
         for (int turn = 0; turn < times; turn++) {
             if (turn > 0) {
-                // What was restarted catches up, and runs warm.
+                // Let the previous leader catch up and warm up.
                 load(cluster, Duration.ofSeconds(between));
             }
             JvmNode leader = cluster.node(cluster.leader());
@@ -174,7 +174,7 @@ final class OutageBenchmark implements Callable<Integer> {
             gaps.add(measured.gap() / 1e3);
             out.printf(
                     Locale.ROOT,
-                    "%s %s: %.0f ms without an answer; %,d commands were answered in %.1f s, %,d were not%s%n",
+                    "%s %s: %.0f ms without a reply; %,d commands succeeded in %.1f s, %,d failed%s%n",
                     how,
                     leader.name(),
                     measured.gap() / 1e3,
@@ -183,7 +183,7 @@ final class OutageBenchmark implements Callable<Integer> {
                     measured.failures(),
                     measured.failures() > 0 ? ": " + measured.failure() : "");
             bringBack(leader);
-            leader.awaitReady(Duration.ofSeconds(PATIENCE_SECONDS));
+            leader.awaitReady(Duration.ofSeconds(TIMEOUT_SECONDS));
         }
         Collections.sort(gaps);
         out.printf(
@@ -194,7 +194,7 @@ final class OutageBenchmark implements Callable<Integer> {
                 times);
     }
 
-    /** How long a follower needs that comes back under load, and what the others' callers feel of it. */
+    /** Measures how long a returning follower takes to catch up under load, and the client's p99 meanwhile. */
     private void comeBack(CounterCluster cluster, PrintWriter out) throws Exception {
         Duration time = Duration.ofSeconds(seconds);
         for (int turn = 0; turn < times; turn++) {
@@ -209,11 +209,11 @@ final class OutageBenchmark implements Callable<Integer> {
             missed += without.answers();
             long started = System.nanoTime();
             bringBack(follower);
-            Catching catching = new Catching(cluster, leader, follower, started);
+            CatchUpWatcher catchUp = new CatchUpWatcher(cluster, leader, follower, started);
             List<Recorder.Measured> windows = new ArrayList<>();
             do {
                 windows.add(load(cluster, SHORT));
-            } while (!catching.done());
+            } while (!catchUp.done());
             Recorder.Measured meanwhile =
                     windows.stream().reduce(Recorder.Measured::and).orElseThrow();
             Recorder.Measured after = load(cluster, time);
@@ -224,8 +224,8 @@ final class OutageBenchmark implements Callable<Integer> {
                             + "  p99 of each second meanwhile: %s%n",
                     how,
                     follower.name(),
-                    catching.readySeconds,
-                    catching.caughtUpSeconds,
+                    catchUp.readySeconds,
+                    catchUp.caughtUpSeconds,
                     p99Millis(without),
                     p99Millis(meanwhile),
                     p99Millis(after),
@@ -240,18 +240,18 @@ final class OutageBenchmark implements Callable<Integer> {
         return String.format(Locale.ROOT, "%.1f", measured.percentile(99) / 1e3);
     }
 
-    /** Waits, beside the load, until a follower has applied what was committed when it was asked. */
-    private static final class Catching {
+    /** Waits in the background until a follower has caught up with the leader's commit index. */
+    private static final class CatchUpWatcher {
         private final CompletableFuture<Void> end;
         private volatile double readySeconds;
         private volatile double caughtUpSeconds;
 
-        Catching(CounterCluster cluster, String leader, JvmNode follower, long started) {
+        CatchUpWatcher(CounterCluster cluster, String leader, JvmNode follower, long started) {
             end = CompletableFuture.runAsync(() -> watch(cluster.node(leader), follower, started));
         }
 
         private void watch(JvmNode leader, JvmNode follower, long started) {
-            follower.awaitReady(Duration.ofSeconds(PATIENCE_SECONDS));
+            follower.awaitReady(Duration.ofSeconds(TIMEOUT_SECONDS));
             readySeconds = (System.nanoTime() - started) / 1e9;
             long committed = number(leader, CounterNode.COMMITTED);
             while (number(follower, CounterNode.APPLIED) < committed) {
@@ -270,7 +270,7 @@ final class OutageBenchmark implements Callable<Integer> {
 
         private static long number(JvmNode node, String request) {
             return Long.parseLong(node.ask(request)
-                    .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .join());
         }
 

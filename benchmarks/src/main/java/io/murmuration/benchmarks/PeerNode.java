@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One node of a replicated map of counters, served over a small TCP protocol (see {@link PeerFront}). Several groups
- * share the counters if {@link CounterLoad#GROUPS} says so.
+ * Runs one node of a replicated map of counters behind {@link PeerFront}. If {@link CounterLoad#GROUPS} is above 1, the
+ * counters are spread over that many groups.
  */
 final class PeerNode {
     private static final int NODES = 3;
@@ -28,19 +28,13 @@ final class PeerNode {
 
     private PeerNode() {}
 
-    /**
-     * Adds to a counter.
-     *
-     * @param key which one
-     * @param delta how much
-     * @param padding makes the command as large as it is asked to be
-     */
+    /** Adds to a counter. The padding brings the command to the requested size. */
     @SuppressWarnings("ArrayRecordComponent") // Encoded, never compared.
     record Add(long key, long delta, byte[] padding) implements Command<Long> {}
 
     public static void main(String[] arguments) {
         if (arguments.length < 3) {
-            System.err.println("Usage: node ID BASE_PORT FOLDER [-Dsetting=value ...]");
+            System.err.println("Usage: node ID BASE_PORT DIR [-Dsetting=value ...]");
             System.exit(2);
         }
         int id = Integer.parseInt(arguments[0]);
@@ -75,7 +69,8 @@ final class PeerNode {
             try {
                 PeerFront.serve(base + PORTS_EACH * id + FRONT, data -> handle(counters, data));
             } catch (IOException e) {
-                throw new IllegalStateException("The front of node " + id + " cannot listen.", e);
+                throw new IllegalStateException(
+                        "The front end of node " + id + " cannot bind its port. Choose" + " another BASE_PORT.", e);
             }
         });
     }
@@ -92,7 +87,7 @@ final class PeerNode {
             return key == SUM ? sum(groups) : group(groups, key).read(state -> state.value(key));
         }
         if (data.length < 2 * Long.BYTES) {
-            return CompletableFuture.failedFuture(new IllegalArgumentException("What is asked is too short."));
+            return CompletableFuture.failedFuture(new IllegalArgumentException("A command needs at least 16 bytes."));
         }
         Add add = new Add(bytes.getLong(), bytes.getLong(), Arrays.copyOfRange(data, 2 * Long.BYTES, data.length));
         return group(groups, add.key()).ask(add);

@@ -23,19 +23,19 @@ import org.knowm.xchart.style.Styler.LegendPosition;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
 /**
- * Draws what was measured: a row for each number of nodes; on the left how many answers there were by how many requests
- * were open, on the right how long they took by how many there were.
+ * Draws the results with one row per cluster size: throughput by requests in flight on the left, and latency by
+ * throughput on the right.
  */
 final class Picture {
     private static final int WIDTH = 620;
     private static final int HEIGHT = 400;
-    /** Of a line of the legend. */
+    /** The height of one legend line. */
     private static final int LEGEND_HEIGHT = 20;
 
     private static final String PLAIN = "#,##0.###";
     private static final float[] DASHES = {3, 3};
 
-    /** Told apart also by who sees fewer colours (Okabe and Ito). */
+    /** A colorblind-safe palette (Okabe and Ito). */
     private static final List<Color> COLOURS = List.of(
             new Color(0x0072B2),
             new Color(0xD55E00),
@@ -72,7 +72,7 @@ final class Picture {
         paper.translate(-left, -top);
     }
 
-    /** What belongs to one line: the same work with more and more requests open. */
+    /** Groups the results into lines, each one workload at different numbers of requests in flight. */
     private static Map<String, List<Medians>> lines(List<Medians> medians, int nodes) {
         Map<String, List<Medians>> lines = new LinkedHashMap<>();
         for (Medians each : medians) {
@@ -93,7 +93,7 @@ final class Picture {
 
     private static XYChart throughput(int nodes, Map<String, List<Medians>> lines) {
         XYChart chart =
-                chart(nodes + " nodes: throughput" + otherLoad(lines), "requests that are open", "answers per second");
+                chart(nodes + " nodes: throughput" + otherLoad(lines), "requests in flight", "requests per second");
         int number = 0;
         for (Map.Entry<String, List<Medians>> line : lines.entrySet()) {
             List<Medians> points = line.getValue();
@@ -108,10 +108,10 @@ final class Picture {
         return chart;
     }
 
-    /** Solid what half of the answers took, dashed what one in a hundred exceeded. */
+    /** Draws p50 as a solid line and p99 as a dashed one. */
     private static XYChart latency(int nodes, Map<String, List<Medians>> lines) {
         XYChart chart =
-                chart(nodes + " nodes: latency, p50 (solid) and p99 (dashed)", "answers per second", "milliseconds");
+                chart(nodes + " nodes: latency, p50 (solid) and p99 (dashed)", "requests per second", "milliseconds");
         int number = 0;
         for (Map.Entry<String, List<Medians>> line : lines.entrySet()) {
             List<Medians> points = line.getValue();
@@ -127,7 +127,7 @@ final class Picture {
         return chart;
     }
 
-    /** Says so if the machine had other things to do. */
+    /** Returns a note for the title if any window was disturbed. */
     private static String otherLoad(Map<String, List<Medians>> lines) {
         int windows = 0;
         int disturbed = 0;
@@ -138,7 +138,7 @@ final class Picture {
         return disturbed == 0 ? "" : " (other load in " + disturbed + " of " + windows + " windows)";
     }
 
-    /** A logarithm has no place for zero. */
+    /** Clamps values above zero for the logarithmic axes. */
     private static double[] values(List<Medians> points, ToDoubleFunction<Medians> figure) {
         return points.stream()
                 .mapToDouble(figure)
@@ -164,7 +164,7 @@ final class Picture {
         chart.getStyler()
                 .setXAxisLogarithmic(true)
                 .setYAxisLogarithmic(true)
-                // A function for the labels would make XChart forget in their places that the axis is logarithmic.
+                // With a label function, XChart would place the labels as if the axis were linear.
                 .setXAxisDecimalPattern(PLAIN)
                 .setYAxisDecimalPattern(PLAIN)
                 .setPlotGridLinesStroke(new BasicStroke(1))

@@ -11,7 +11,7 @@ import java.util.zip.DataFormatException;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** What becomes of the requests of one load. Thread-safe. */
+/** Records the latencies and failures of one load. Thread-safe. */
 final class Recorder {
     private static final long LONGEST_MICROS = TimeUnit.MINUTES.toMicros(5);
     private static final int DIGITS = 3;
@@ -24,13 +24,13 @@ final class Recorder {
     private volatile String failure = "";
 
     /**
-     * What came out.
+     * The result of a load.
      *
-     * @param failures how many requests failed
-     * @param failure what the last of these said
-     * @param seconds how long it took
+     * @param failures the number of failed requests
+     * @param failure the message of the last failure
+     * @param seconds the duration of the load
      * @param micros latencies in microseconds
-     * @param gap the longest time without an answer, in microseconds
+     * @param gap the longest time without a reply, in microseconds
      */
     record Measured(long failures, String failure, double seconds, Latencies micros, long gap) {
         long answers() {
@@ -41,12 +41,12 @@ final class Recorder {
             return answers() / seconds;
         }
 
-        /** So many of a hundred took at most so many microseconds. */
+        /** Returns a latency percentile in microseconds. */
         long percentile(double percent) {
             return micros.all().getValueAtPercentile(percent);
         }
 
-        /** With a load that ran at the same time. The gap is the longest that either of them felt. */
+        /** Merges this with a concurrent load. The gap is the longer of the two. */
         Measured and(Measured other) {
             Histogram both = new Histogram(LONGEST_MICROS, DIGITS);
             both.add(micros.all());
@@ -60,7 +60,7 @@ final class Recorder {
         }
     }
 
-    /** All of them leave their process: percentiles of several processes cannot be added. */
+    /** The whole histogram is serialized, because percentiles from several processes cannot be merged. */
     record Latencies(Histogram all) {
         @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
         static Latencies of(byte[] bytes) throws DataFormatException {
@@ -80,7 +80,7 @@ final class Recorder {
         return start;
     }
 
-    /** A request that was due at this time by {@link System#nanoTime} is answered. */
+    /** Records the reply to a request that was due at this {@link System#nanoTime}. */
     void answered(long due) {
         long now = System.nanoTime();
         micros.recordValue(Math.min(LONGEST_MICROS, Math.max(0, now - due) / 1_000));
@@ -92,7 +92,7 @@ final class Recorder {
         failure = String.valueOf(cause.getMessage());
     }
 
-    /** All requests have come to an end. */
+    /** Returns the result. Call it after all requests have completed. */
     Measured measured() {
         long now = System.nanoTime();
         gapNanos.accumulate(now - lastAnswer.get());

@@ -31,7 +31,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What a large state costs on one node in this process: its snapshots, and commands that copy it. */
+/** Measures snapshots of a large state, and commands that copy it, on one node in this process. */
 @Command(
         name = "run state",
         mixinStandardHelpOptions = true,
@@ -53,10 +53,10 @@ final class StateBenchmark implements Callable<Integer> {
 
     @Option(
             names = "--repeat",
-            description = "Measurements of each, of which the median counts (default ${DEFAULT-VALUE}).")
+            description = "Measurements per case; the median is reported (default ${DEFAULT-VALUE}).")
     private int repeat = 5;
 
-    @Option(names = "--seconds", description = "Length of a window of commands (default ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", description = "Seconds per window of commands (default ${DEFAULT-VALUE}).")
     private double seconds = 3;
 
     private final PrintStream out = System.out;
@@ -69,7 +69,7 @@ final class StateBenchmark implements Callable<Integer> {
     /** Sets the accounts of a range. */
     record Put(int from, int to) implements io.murmuration.machine.Command<Boolean> {}
 
-    /** How a fold makes the next map. */
+    /** How the fold creates the next map. */
     private enum Style {
         PERSISTENT("TreePMap"),
         COPIED("new TreeMap<>(old)");
@@ -144,7 +144,7 @@ final class StateBenchmark implements Callable<Integer> {
         join(Murmuration.get(node.system()).stop(name));
     }
 
-    /** The heap is measured in a run of its own, by full collections during the snapshot. */
+    /** Times snapshots, then measures the heap in a separate one by forcing full collections during it. */
     private void snapshots(Replica<Accounts> replica, Style style, int size) {
         long millis = median(() -> snapshot(replica, () -> LockSupport.parkNanos(2_000_000)));
         long idle = liveMegabytes();

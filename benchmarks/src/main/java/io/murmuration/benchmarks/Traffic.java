@@ -6,8 +6,8 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.remote.artery.RemoteInstrument;
 
 /**
- * Counts what a process sends to others, through Artery and beside it: named to Pekko as a remote instrument, of which
- * each stream makes its own, so the sums are the process's. Thread-safe.
+ * Counts the messages that a process sends over Artery and over links. Pekko creates one instance of this remote
+ * instrument per stream, so the counters are static. Thread-safe.
  */
 public final class Traffic extends RemoteInstrument {
     private static final byte IDENTIFIER = 21;
@@ -20,13 +20,13 @@ public final class Traffic extends RemoteInstrument {
         LinkTraffic.tell((path, bytes) -> count("/murmuration/" + path, bytes));
     }
 
-    /** Made by Pekko. */
+    /** Called by Pekko. */
     public Traffic() {}
 
     /**
-     * So far, separated by spaces.
+     * Returns the totals so far, separated by spaces.
      *
-     * @return messages that carry the beats of many groups, other messages of groups, all others, and bytes in all
+     * @return batched heartbeat messages, other group messages, all other messages, and the bytes of all three
      */
     static String counts() {
         return TOGETHER.sum() + " " + GROUPS.sum() + " " + OTHERS.sum() + " " + BYTES.sum();
@@ -39,12 +39,12 @@ public final class Traffic extends RemoteInstrument {
 
     @Override
     public void remoteWriteMetadata(ActorRef recipient, Object message, ActorRef sender, ByteBuffer buffer) {
-        // Nothing travels with the messages.
+        // This instrument adds no metadata.
     }
 
     @Override
     public void remoteReadMetadata(ActorRef recipient, Object message, ActorRef sender, ByteBuffer buffer) {
-        // Nothing travels with the messages.
+        // This instrument adds no metadata.
     }
 
     @Override

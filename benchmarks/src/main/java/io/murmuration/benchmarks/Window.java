@@ -6,22 +6,22 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What one window of time has shown, as it goes into the report.
+ * The result of one measurement window, as reported.
  *
- * @param work what was done
- * @param askedOn the processes that made the load
+ * @param work the workload
+ * @param askedOn the processes that generated the load
  * @param leader the leader's name before the window
- * @param perSecond answers per second
- * @param failures requests that failed
- * @param failure what the last of these said
+ * @param perSecond successful requests per second
+ * @param failures the number of failed requests
+ * @param failure the message of the last failure
  * @param p50 microseconds
  * @param p99 microseconds
  * @param p999 microseconds
  * @param max microseconds
- * @param cpuMicros CPU time per answer in microseconds, by process
- * @param othersPercent what other processes used of the machine, in percent of one core; -1 if unknown
- * @param stolenPercent what its host kept this virtual machine from using, in percent of one core
- * @param disturbed whether these two were more than the run allows, so that the figures say little
+ * @param cpuMicros CPU time per request in microseconds, by process
+ * @param othersPercent background load in percent of one core, or -1 if unknown
+ * @param stolenPercent steal time in percent of one core
+ * @param disturbed whether these two together exceeded {@code --others-max}, which makes the figures unreliable
  */
 record Window(
         @JsonUnwrapped Work work,
@@ -55,22 +55,22 @@ record Window(
             "p99.9 us",
             "max us",
             "failed",
-            "CPU us per answer, by process",
+            "CPU us per request, by process",
             "other load");
 
     /**
-     * What is measured in a window.
+     * The workload of a window.
      *
-     * @param nodes how many nodes there are
-     * @param groups how many groups share the load
-     * @param by whose process makes the load; in a comparison, which system carries it
-     * @param operation what is asked
-     * @param payloadBytes the padding of a command; 0 if there are no commands
-     * @param outstanding how many requests are open at any time
-     * @param half whether half as many requests as that carried out are made per second, at fixed times
+     * @param nodes the cluster size
+     * @param groups the number of groups that share the load
+     * @param by the process that generates the load; in a comparison, the measured system
+     * @param operation the operation's name
+     * @param payloadBytes the padding of a command, or 0 if there are no commands
+     * @param outstanding the number of requests in flight
+     * @param half whether requests follow a fixed schedule, at half the closed-loop rate
      */
     record Work(int nodes, int groups, String by, String operation, int payloadBytes, int outstanding, boolean half) {
-        /** As it stands in a table. */
+        /** Returns the table cell for the requests in flight. */
         String open() {
             return outstanding + (half ? "/2" : "");
         }
@@ -104,12 +104,12 @@ record Window(
                 : othersPercent + stolenPercent + " % of a core" + (stolen() ? ", " + stolenPercent + " stolen" : "");
     }
 
-    /** Whether the machine stood still at times. */
+    /** Whether the host paused this virtual machine during the window. */
     boolean stolen() {
         return stolenPercent > 0;
     }
 
-    /** CPU time per answer in microseconds, of all processes. */
+    /** Returns the CPU time per request in microseconds, summed over all processes. */
     double cpuMicrosOfAll() {
         return cpuMicros.values().stream().mapToDouble(Double::doubleValue).sum();
     }

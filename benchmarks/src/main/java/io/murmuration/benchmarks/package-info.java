@@ -1,4 +1,4 @@
-/** Benchmarks of whole clusters: three processes on this machine, each with a journal of its own that really forces. */
+/** Benchmarks of whole clusters: local processes, each with its own journal and real fsyncs. */
 @NullMarked
 package io.murmuration.benchmarks;
 

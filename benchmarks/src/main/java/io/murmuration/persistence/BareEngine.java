@@ -9,8 +9,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The storage engine without Pekko, for benchmarks; in the engine's package, since nobody else is to write past the
- * plugin. Deletes behind itself as replicas do that take snapshots, so that segments are recycled. Thread-safe.
+ * Gives benchmarks the storage engine without Pekko. It is in the engine's package because other code must not bypass
+ * the plugin. Deletes old events, as replicas do after snapshots, so that segments are recycled. Thread-safe.
  */
 public final class BareEngine implements AutoCloseable {
     private static final byte[] HEAD = new byte[40];
@@ -25,13 +25,13 @@ public final class BareEngine implements AutoCloseable {
     }
 
     /**
-     * Opens a journal in a new folder.
+     * Opens a journal in a new directory.
      *
-     * @param folder where; it does not exist yet
-     * @param groups how many persistence ids write to it
-     * @param keptBytes so many bytes of each stay behind
-     * @return the engine, to be closed
-     * @throws IOException if the folder cannot be used
+     * @param folder the directory, which must not exist yet
+     * @param groups the number of persistence ids
+     * @param keptBytes the bytes to retain for each persistence id
+     * @return the engine, which the caller must close
+     * @throws IOException if the directory cannot be used
      */
     public static BareEngine open(Path folder, int groups, long keptBytes) throws IOException {
         JournalSettings settings =
@@ -47,9 +47,9 @@ public final class BareEngine implements AutoCloseable {
     /**
      * Stores one event.
      *
-     * @param group whose it is, from 0
-     * @param event its bytes
-     * @return completes when it is durable, on the writer's thread
+     * @param group the group's number, from 0
+     * @param event the encoded event
+     * @return a stage that completes on the writer's thread when the event is durable
      */
     public CompletionStage<Void> append(int group, byte[] event) {
         return streams.get(group).append(event);
@@ -60,7 +60,7 @@ public final class BareEngine implements AutoCloseable {
         journal.close();
     }
 
-    /** The events of one persistence id: they are queued in the order of their numbers, whoever asks. */
+    /** The events of one persistence id. They are queued in sequence number order, whichever thread appends. */
     private final class Stream {
         private final String persistenceId;
         private long last;

@@ -1,4 +1,4 @@
-/** What benchmarks see of the storage engine itself, which is no public API. */
+/** Benchmark access to the storage engine, which is not public API. */
 @NullMarked
 package io.murmuration.persistence;
 

@@ -73,7 +73,7 @@ final class CounterBenchmarkIT {
             assertThat(window.get("cpuMicros").fieldNames()).toIterable().containsExactly("n1", "n2", "n3");
             assertThat(window.get("disturbed").asBoolean()).isTrue();
         });
-        assertThat(out.toString()).contains("* In 2 of 2 windows everything else used more than -2 % of a core");
+        assertThat(out.toString()).contains("* In 2 of 2 windows other work used more than -2 % of a core");
     }
 
     @Test
@@ -111,7 +111,7 @@ final class CounterBenchmarkIT {
                 new PrintWriter(out, true), new PrintWriter(errors, true), "--operations=add,mix:100");
 
         assertThat(code).isEqualTo(2);
-        assertThat(errors.toString()).contains("\"mix:100\" is no operation; take add, read, local, mix");
+        assertThat(errors.toString()).contains("Unknown operation \"mix:100\". Use add, read, local, mix");
     }
 
     /** What was done in a window; which of the nodes read locally is chance. */

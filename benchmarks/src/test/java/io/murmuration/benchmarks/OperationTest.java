@@ -37,6 +37,6 @@ final class OperationTest {
     @ValueSource(strings = {"", "write", "mix:0", "mix:100", "mix:-5", "mix:x"})
     void refusesOthers(String name) {
         assertThatThrownBy(() -> Operation.of(name))
-                .hasMessageContaining("is no operation; take add, read, local, mix");
+                .hasMessageContaining("Unknown operation \"" + name + "\". Use add, read, local, mix");
     }
 }

@@ -25,7 +25,7 @@ final class OutageBenchmarkIT {
     void stopsTheLeader() {
         assertThat(run("--how=stop", "--times=1")).as(out.toString()).isZero();
         assertThat(out.toString())
-                .containsPattern("stop n\\d: \\d+ ms without an answer; [\\d,]+ commands were answered")
+                .containsPattern("stop n\\d: \\d+ ms without a reply; [\\d,]+ commands succeeded")
                 .containsPattern("median \\d+ ms, longest \\d+ ms of 1");
     }
 

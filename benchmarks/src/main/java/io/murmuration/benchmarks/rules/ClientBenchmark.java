@@ -27,8 +27,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What a Gateway decides, with 256 requests open: 32 are answered, and as many are asked and sent. Whoever answers does
- * so at once and costs nothing but the making of the message. A step is one command, or one linearizable read.
+ * Measures the Gateway's core with 256 requests in flight: each round completes 32 and submits 32 more. The leader
+ * replies immediately, at only the cost of creating the message. One operation is one command or one linearizable read.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -39,7 +39,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class ClientBenchmark {
     private static final int OPEN = 256;
     private static final int TOGETHER = 32;
-    private static final long PATIENCE = TimeUnit.SECONDS.toNanos(10);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Encoded command = new Encoded(1, "C", new byte[64]);
     private final Reply reply = new Reply.Replied(new Encoded(1, "R", new byte[9]));
@@ -50,7 +50,7 @@ public class ClientBenchmark {
     private long now;
     private long answered;
 
-    /** Made by JMH. */
+    /** Called by JMH. */
     public ClientBenchmark() {}
 
     private static Client client() {
@@ -59,24 +59,24 @@ public class ClientBenchmark {
                 new ClientSettings("bank", "n1", List.of("n1", "n2", "n3"), electionTimeout, 1 << 24), new Random(7));
     }
 
-    /** Opens a session, and asks so much that the bound of open requests is reached. */
+    /** Opens a session and submits requests until 256 are in flight. */
     @Setup
     public void prepare() {
         sent.clear();
         queries.clear();
         client = client();
-        did(client.up(false, now));
-        did(client.leaderIs(1, "n2", now));
+        perform(client.up(false, now));
+        perform(client.leaderIs(1, "n2", now));
         for (int i = 0; i < OPEN / TOGETHER; i++) {
             askSome();
             if (sent.peek() instanceof ClientRpc.Open open) {
                 sent.clear();
-                did(client.received("n2", new ClientRpc.Opened(open.life(), 40), now));
+                perform(client.received("n2", new ClientRpc.Opened(open.life(), 40), now));
             }
         }
     }
 
-    /** {@return how many were answered, so that nothing is optimized away} */
+    /** {@return the number of replies, so that nothing is optimized away} */
     @Benchmark
     @OperationsPerInvocation(TOGETHER)
     public long ask() {
@@ -85,7 +85,7 @@ public class ClientBenchmark {
         for (ClientRpc.Proposal each : propose.proposals()) {
             outcomes.add(new Outcome(each.serial(), each.serial(), reply));
         }
-        did(client.received("n2", new ClientRpc.Outcomes(propose.life(), propose.session(), outcomes), now));
+        perform(client.received("n2", new ClientRpc.Outcomes(propose.life(), propose.session(), outcomes), now));
         askSome();
         return answered;
     }
@@ -93,39 +93,39 @@ public class ClientBenchmark {
     private void askSome() {
         now += 1_000;
         for (int i = 0; i < TOGETHER; i++) {
-            did(client.ask(new Request(++number, now, now + PATIENCE), command, now));
+            perform(client.ask(new Request(++number, now, now + TIMEOUT_NANOS), command, now));
             wake();
         }
-        did(client.flush(now));
+        perform(client.flush(now));
         wake();
     }
 
-    /** {@return how many were answered, so that nothing is optimized away} */
+    /** {@return the number of replies, so that nothing is optimized away} */
     @Benchmark
     @OperationsPerInvocation(TOGETHER)
     public long read() {
         for (int i = 0; i < TOGETHER; i++) {
-            did(client.read(new Request(++number, now, now + PATIENCE), now));
+            perform(client.read(new Request(++number, now, now + TIMEOUT_NANOS), now));
             wake();
         }
-        did(client.flush(now));
+        perform(client.flush(now));
         wake();
         ClientRpc.ReadIndex asked = (ClientRpc.ReadIndex) sent.removeLast();
-        did(client.received("n2", new ClientRpc.ReadReady(asked.life(), asked.id(), 17), now));
+        perform(client.received("n2", new ClientRpc.ReadReady(asked.life(), asked.id(), 17), now));
         wake();
-        did(client.readsDone(queries.remove().handedOver()));
+        perform(client.readsDone(queries.remove().handedOver()));
         wake();
         return answered;
     }
 
-    /** A shell asks for the time after each message. */
+    /** Queries the next deadline, as the actor does after each message. */
     private void wake() {
         if (client.wakeAt() - now < 0) {
-            throw new IllegalStateException("The clock stands still, but something is late.");
+            throw new IllegalStateException("A deadline passed although the clock did not advance.");
         }
     }
 
-    private void did(List<Effect> effects) {
+    private void perform(List<Effect> effects) {
         for (Effect effect : effects) {
             if (effect instanceof Effect.Send send) {
                 sent.add(send.rpc());
@@ -134,7 +134,7 @@ public class ClientBenchmark {
             } else if (effect instanceof Effect.Answer) {
                 answered++;
             } else if (effect instanceof Effect.Fail fail) {
-                throw new IllegalStateException("Nothing can fail here, but " + fail);
+                throw new IllegalStateException("Unexpected failure: " + fail);
             }
         }
     }

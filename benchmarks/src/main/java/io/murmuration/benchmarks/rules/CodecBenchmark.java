@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** A command of 64 bytes and its reply, as CBOR: what is paid once for each command, and once on each node. */
+/** Measures CBOR for a 64-byte command and its reply. A command is encoded once, and decoded on every node. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -36,20 +36,15 @@ public class CodecBenchmark {
     private final Transfer command = new Transfer(new byte[48], 123_456);
     private final Long reply = 123_456L;
 
-    /** Made by JMH. */
-    @SuppressWarnings("NullAway.Init") // What it has is made by start(), which JMH calls first.
+    /** Called by JMH. */
+    @SuppressWarnings("NullAway.Init") // JMH calls start() first, which sets the fields.
     public CodecBenchmark() {}
 
-    /**
-     * A command of a bank.
-     *
-     * @param accounts which
-     * @param amount how much
-     */
+    /** A typical bank command. */
     @SuppressWarnings("ArrayRecordComponent") // Encoded, never compared.
     record Transfer(byte[] accounts, long amount) implements Command<Long> {}
 
-    /** Starts an ActorSystem, whose serialization is used. */
+    /** Starts the ActorSystem that provides serialization. */
     @Setup
     public void start() {
         system = ActorSystem.create(
@@ -68,7 +63,7 @@ public class CodecBenchmark {
         encodedCommand = codec.encode(command);
     }
 
-    /** Ends the ActorSystem. */
+    /** Terminates the ActorSystem. */
     @TearDown
     public void stop() throws Exception {
         system.terminate();

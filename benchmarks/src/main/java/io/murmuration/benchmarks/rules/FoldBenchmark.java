@@ -27,8 +27,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The Machine folds a slice of committed commands into a counter and answers them, as on the leader; the codec is two
- * moves of a long, so that what is left is the loop itself. A step is one command, the making of its entry included.
+ * Measures the Machine as it applies a slice of committed commands to a counter and replies, as on the leader. The
+ * codec only copies a long, so the loop itself dominates. One operation is one command, including the creation of its
+ * entry.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -43,17 +44,13 @@ public class FoldBenchmark {
     private Machine<Long> machine = machine();
     private long index;
 
-    /** Made by JMH. */
+    /** Called by JMH. */
     public FoldBenchmark() {}
 
-    /**
-     * Adds.
-     *
-     * @param amount how much
-     */
+    /** Adds to the counter. */
     private record Add(long amount) implements Command<Long> {}
 
-    /** Eight bytes, whether they stand for a command or for its reply. */
+    /** Encodes commands and replies as eight bytes. */
     private static final class Longs implements Codec {
         @Override
         public Encoded encode(Object value) {
@@ -77,7 +74,7 @@ public class FoldBenchmark {
                 List.of(new Entry(new EntryId(index, 1), 0, new Payload.OpenSession(new UUID(1, 1), "n1"))), true);
     }
 
-    /** {@return what is to be done: the answers among it} */
+    /** {@return the effects, including the replies} */
     @Benchmark
     @OperationsPerInvocation(SLICE)
     public List<Effect> foldSlice() {
@@ -92,7 +89,7 @@ public class FoldBenchmark {
         }
         List<Effect> effects = machine.committed(entries, true);
         if (machine.applied().index() != index) {
-            throw new IllegalStateException("Only " + machine.applied() + " was applied of " + index + ".");
+            throw new IllegalStateException("Applied up to " + machine.applied() + ", expected index " + index + ".");
         }
         return effects;
     }

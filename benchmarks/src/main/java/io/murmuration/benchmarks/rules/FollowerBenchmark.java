@@ -34,8 +34,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A follower's Log: 64 entries of the leader are appended, durable, acknowledged, committed by the next message and
- * applied. The disk answers at once and costs nothing. A step is one entry, its making included.
+ * Measures a follower's Log: 64 entries are appended, persisted, acknowledged, committed by the next message and
+ * applied. Disk writes complete immediately. One operation is one entry, including its creation.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -46,7 +46,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class FollowerBenchmark {
     private static final int ENTRIES = 64;
     private static final long TERM = 1;
-    /** The log in memory stays as short as snapshots keep it. */
+    /** Keeps the in-memory log short, as snapshots would. */
     private static final long COMPACT_EVERY = 1 << 14;
 
     private static final Peer SELF = new Peer("n2", new UUID(1, 2));
@@ -61,7 +61,7 @@ public class FollowerBenchmark {
     private long applied;
     private long compacted;
 
-    /** Made by JMH. */
+    /** Called by JMH. */
     public FollowerBenchmark() {}
 
     /** Opens the log. */
@@ -79,7 +79,7 @@ public class FollowerBenchmark {
         perform();
     }
 
-    /** {@return how far it matches the leader's log} */
+    /** {@return the match index} */
     @Benchmark
     @OperationsPerInvocation(ENTRIES)
     public long appendEntries() {
@@ -94,8 +94,8 @@ public class FollowerBenchmark {
         effects.addAll(log.receive(LEADER, new AppendEntries(TERM, sequence, previous, entries, commit), 0));
         perform();
         if (matched != index || applied != commit) {
-            throw new IllegalStateException("Of " + index + " entries " + matched + " match, and of " + commit
-                    + " that are committed " + applied + " were applied.");
+            throw new IllegalStateException("Matched " + matched + " of " + index + " entries, and applied " + applied
+                    + " of " + commit + " committed ones.");
         }
         if (applied - compacted >= COMPACT_EVERY) {
             compacted = applied;

@@ -30,8 +30,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Elections of three nodes while one leads and nothing is wrong. A step is one round of heartbeats on all three: two
- * messages there, two back. Logs, Machines and disks answer at once and cost nothing.
+ * Measures the Elections of three healthy nodes with a stable leader. One operation is one heartbeat round: two
+ * requests and two replies. Logs, Machines and disks respond immediately.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -47,22 +47,22 @@ public class HeartbeatBenchmark {
     private static final Members MEMBERS = Members.voting(PEERS);
 
     private final Election[] elections = new Election[PEERS.size()];
-    private final ArrayDeque<Said> under = new ArrayDeque<>();
+    private final ArrayDeque<Pending> queue = new ArrayDeque<>();
     private long now;
     private long sent;
     private long confirmed;
     private long read;
 
-    /** What a node's Election wants done. */
-    private record Said(int node, Effect effect) {}
+    /** An effect that a node's Election requested. */
+    private record Pending(int node, Effect effect) {}
 
-    /** Made by JMH. */
+    /** Called by JMH. */
     public HeartbeatBenchmark() {}
 
     /** Elects n1. */
     @Setup
     public void prepare() {
-        under.clear();
+        queue.clear();
         now = 5_000_000_000L;
         sent = 0;
         confirmed = 0;
@@ -73,10 +73,10 @@ public class HeartbeatBenchmark {
             add(node, elections[node].start(now));
         }
         perform();
-        // Whoever has just started votes for nobody yet, so the two others are spoken for, this once.
+        // A node that has just started does not vote yet, so n2's votes are faked.
         now = elections[0].wakeAt();
         add(0, elections[0].wake(now));
-        under.removeIf(said -> said.effect() instanceof Effect.Send);
+        queue.removeIf(pending -> pending.effect() instanceof Effect.Send);
         perform();
         long term = elections[0].view(now).term();
         add(0, elections[0].received(PEERS.get(1), new PreVoteReply(term, term + 1, true), now));
@@ -87,7 +87,7 @@ public class HeartbeatBenchmark {
                         PEERS.get(1), new VoteReply(elections[0].view(now).term(), true), now));
         perform();
         if (elections[0].view(now).role() != Role.LEADER) {
-            throw new IllegalStateException("n1 does not lead: " + elections[0].view(now));
+            throw new IllegalStateException("n1 is not the leader: " + elections[0].view(now));
         }
     }
 
@@ -99,12 +99,12 @@ public class HeartbeatBenchmark {
         add(0, elections[0].wake(now));
         perform();
         if (sent - before != 4) {
-            throw new IllegalStateException("In a round " + (sent - before) + " messages were sent.");
+            throw new IllegalStateException("A round sent " + (sent - before) + " messages instead of 4.");
         }
         return sent;
     }
 
-    /** {@return how many reads were confirmed so far, each by a round of its own} */
+    /** {@return the number of reads confirmed so far, each in its own round} */
     @Benchmark
     public long confirmRead() {
         now += 1_000;
@@ -113,26 +113,26 @@ public class HeartbeatBenchmark {
         add(0, leader.confirmRead("n1", PEERS.get(0).incarnation(), read, LAST.index(), 1, now));
         perform();
         if (confirmed != read) {
-            throw new IllegalStateException("Of " + read + " reads " + confirmed + " are confirmed.");
+            throw new IllegalStateException("Confirmed " + confirmed + " of " + read + " reads.");
         }
         return confirmed;
     }
 
     private void add(int node, List<Effect> effects) {
         for (Effect effect : effects) {
-            under.add(new Said(node, effect));
+            queue.add(new Pending(node, effect));
         }
     }
 
     private void perform() {
-        for (Said said = under.poll(); said != null; said = under.poll()) {
-            int node = said.node();
+        for (Pending pending = queue.poll(); pending != null; pending = queue.poll()) {
+            int node = pending.node();
             Election election = elections[node];
-            Effect effect = said.effect();
+            Effect effect = pending.effect();
             if (effect instanceof Effect.Send send) {
                 sent++;
                 int to = send.node().charAt(1) - '1';
-                add(to, hears(to, node, send.message()));
+                add(to, deliver(to, node, send.message()));
             } else if (effect instanceof Effect.Persist write) {
                 add(node, election.written(write.sequence(), now));
             } else if (effect instanceof Effect.Fence fence) {
@@ -149,7 +149,7 @@ public class HeartbeatBenchmark {
         }
     }
 
-    private List<Effect> hears(int to, int from, ElectionRpc message) {
+    private List<Effect> deliver(int to, int from, ElectionRpc message) {
         return elections[to].received(PEERS.get(from), message, now);
     }
 }

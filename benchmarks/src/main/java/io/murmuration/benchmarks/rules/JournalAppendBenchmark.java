@@ -22,9 +22,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The journal's storage engine appends events of 4 KiB, which is a batch of some 40 small commands, into the temporary
- * folder ({@code java.io.tmpdir}). A step is one durable event; of several that are handed over at once, all are forced
- * together.
+ * Measures the storage engine as it appends 4 KiB events, each the size of a batch of about 40 small commands, in
+ * {@code java.io.tmpdir}. One operation is one durable event. Events that are submitted at once share an fsync.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -40,8 +39,8 @@ public class JournalAppendBenchmark {
     private Path folder;
     private BareEngine engine;
 
-    /** Made by JMH. */
-    @SuppressWarnings("NullAway.Init") // What it has is made by open(), which JMH calls first.
+    /** Called by JMH. */
+    @SuppressWarnings("NullAway.Init") // JMH calls open() first, which sets the fields.
     public JournalAppendBenchmark() {}
 
     /** Opens a journal. */
@@ -51,7 +50,7 @@ public class JournalAppendBenchmark {
         engine = BareEngine.open(folder.resolve("journal"), 1, KEPT_BYTES);
     }
 
-    /** Deletes it. */
+    /** Closes and deletes the journal. */
     @TearDown
     public void close() throws IOException {
         engine.close();
@@ -62,13 +61,13 @@ public class JournalAppendBenchmark {
         }
     }
 
-    /** One after the other. */
+    /** Appends one event at a time. */
     @Benchmark
     public void append() {
         engine.append(0, EVENT).toCompletableFuture().join();
     }
 
-    /** Sixteen at a time. */
+    /** Appends 16 events at a time. */
     @Benchmark
     @OperationsPerInvocation(TOGETHER)
     public void appendTogether() {

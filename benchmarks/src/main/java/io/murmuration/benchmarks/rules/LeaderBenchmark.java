@@ -35,9 +35,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The leader's Log: a Gateway proposes 64 commands, both followers have them, the disk has them, they are committed and
- * applied. Followers and disk answer at once and cost nothing. A step is one command, the making of the message
- * included.
+ * Measures the leader's Log: a Gateway proposes 64 commands, which are replicated, persisted, committed and applied.
+ * Followers and the disk respond immediately. One operation is one command, including the creation of its message.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -48,7 +47,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class LeaderBenchmark {
     private static final int COMMANDS = 64;
     private static final long TERM = 1;
-    /** The log in memory stays as short as snapshots keep it. */
+    /** Keeps the in-memory log short, as snapshots would. */
     private static final long COMPACT_EVERY = 1 << 14;
 
     private static final Peer SELF = new Peer("n1", new UUID(1, 1));
@@ -61,10 +60,10 @@ public class LeaderBenchmark {
     private long serial;
     private long committed;
     private long compacted;
-    /** The clock stands still but for this: nothing is ever late. */
+    /** Advances by 1 ns per batch, so nothing times out. */
     private long now;
 
-    /** Made by JMH. */
+    /** Called by JMH. */
     public LeaderBenchmark() {}
 
     /** Elects the leader. */
@@ -84,7 +83,7 @@ public class LeaderBenchmark {
         }
     }
 
-    /** {@return how far the log is committed} */
+    /** {@return the commit index} */
     @Benchmark
     @OperationsPerInvocation(COMMANDS)
     public long commitProposals() {
@@ -97,7 +96,7 @@ public class LeaderBenchmark {
                 GATEWAY, new Propose(GATEWAY.incarnation(), serial, 1, 1, proposals), new Moment(now, now)));
         perform();
         if (committed != 1 + serial) {
-            throw new IllegalStateException("Of " + (1 + serial) + " entries " + committed + " are committed.");
+            throw new IllegalStateException("Committed " + committed + " of " + (1 + serial) + " entries.");
         }
         if (committed - compacted >= COMPACT_EVERY) {
             compacted = committed;
@@ -124,7 +123,7 @@ public class LeaderBenchmark {
                 committed += some.entries().size();
                 effects.addAll(log.applied(committed));
             } else if (effect instanceof Effect.Answer answer) {
-                throw new IllegalStateException("The leader refuses: " + answer.message());
+                throw new IllegalStateException("The leader rejected the proposal: " + answer.message());
             }
         }
     }

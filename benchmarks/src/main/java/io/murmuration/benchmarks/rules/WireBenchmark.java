@@ -31,8 +31,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Messages of 64 commands on their way between nodes, written into a direct buffer and read from it, as Artery has
- * them. A step is one whole message.
+ * Measures writing messages of 64 commands to a direct buffer and reading them back, as Artery does. One operation is
+ * one whole message.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -55,10 +55,10 @@ public class WireBenchmark {
     private ByteBuffer appendEntriesWritten = written(appendEntries);
     private ByteBuffer proposeWritten = written(propose);
 
-    /** Made by JMH. */
+    /** Called by JMH. */
     public WireBenchmark() {}
 
-    /** Makes the messages, now that their size is known. */
+    /** Creates the messages after JMH has set their size. */
     @Setup
     public void prepare() {
         appendEntries = wire(appendEntries(commandBytes));

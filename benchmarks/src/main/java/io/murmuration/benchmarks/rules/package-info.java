@@ -1,6 +1,6 @@
 /**
- * Benchmarks of single steps, run by JMH: {@code benchmarks/run rules}. Those that need what is package-private lie in
- * the packages that they measure.
+ * JMH microbenchmarks, run by {@code benchmarks/run rules}. Those that need package-private access are in the packages
+ * that they measure.
  */
 @NullMarked
 package io.murmuration.benchmarks.rules;

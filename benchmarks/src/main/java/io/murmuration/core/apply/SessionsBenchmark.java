@@ -20,8 +20,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The table of sessions under commands of several Gateways in turn, each with 64 unanswered ones: looked up, carried
- * out, remembered, forgotten. A step is one command.
+ * Measures the session table: deduplicating a command, caching its reply and evicting old replies. The Gateways take
+ * turns, each with 64 commands in flight. One operation is one command.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -32,7 +32,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class SessionsBenchmark {
     private static final int UNANSWERED = 64;
 
-    /** How many sessions are open. */
+    /** The number of open sessions. */
     @Param({"1", "1000"})
     public int open = 1;
 
@@ -41,7 +41,7 @@ public class SessionsBenchmark {
     private Sessions sessions = new Sessions();
     private long step;
 
-    /** Made by JMH. */
+    /** Called by JMH. */
     public SessionsBenchmark() {}
 
     /** Opens the sessions. */
@@ -61,7 +61,8 @@ public class SessionsBenchmark {
         long serial = step / open + 1;
         step++;
         if (sessions.answered(new Proposed(session, serial, Math.max(1, serial - UNANSWERED), command)) != null) {
-            throw new IllegalStateException("Serial " + serial + " of session " + session + " was answered before.");
+            throw new IllegalStateException(
+                    "Sequence number " + serial + " of session " + session + " already has a" + " reply.");
         }
         sessions.remember(session, new Outcome(serial, step, reply));
         return sessions.count();

@@ -1,4 +1,4 @@
-/** What benchmarks see of the rules of applying, which are no public API. */
+/** Benchmarks of the package-private code that applies commands. */
 @NullMarked
 package io.murmuration.core.apply;
 
