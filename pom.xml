@@ -680,6 +680,13 @@
       </properties>
     </profile>
     <profile>
+      <!-- Not run by CI: the adapters with which "benchmarks/run compare" measures other systems. -->
+      <id>peers</id>
+      <modules>
+        <module>benchmarks/peers</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- this-escape (new in JDK 21) warns about public classes whose constructor leaks this, as actors do. -->
       <id>jdk-21</id>
       <activation>

@@ -19,15 +19,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Murmuration beside one other system at a time. Both run and take turns under load, since the speed of a machine may
- * change by the minute; with more than two, those that wait would take too much of it.
+ * Compares Murmuration with one other system at a time. Both keep running and alternate under load, because a machine's
+ * speed can change from minute to minute. With more than two, the idle ones would use too much CPU.
  */
 @Command(
         name = "run compare",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,
-        description = "Measures Murmuration and other systems in turn, three nodes each.")
+        description = "Compares Murmuration with other systems in alternating windows, on three nodes each.")
 final class Comparison implements Callable<Integer> {
     private static final String OURS = "murmuration";
     private static final int PORTS_EACH = 100;
@@ -47,35 +47,38 @@ final class Comparison implements Callable<Integer> {
     @Option(
             names = "--pause",
             split = ",",
-            description = "Those that poll while idle: they stand still (SIGSTOP) in Murmuration's windows, which"
-                    + " must be shorter than their time-outs.")
+            description = "Systems to pause (SIGSTOP) during Murmuration's windows because they poll while idle."
+                    + " Windows"
+                    + " must be shorter than their timeouts.")
     private List<String> pause = List.of("aeron");
 
-    @Option(names = "--seconds", description = "Length of a window.")
+    @Option(names = "--seconds", description = "Window length in seconds.")
     private int seconds = 3;
 
     @Option(names = "--warm-up", description = "Seconds of load for each system before its first window.")
     private int warmUp = 120;
 
-    @Option(names = "--repeat", description = "Windows of each kind.")
+    @Option(names = "--repeat", description = "Windows per workload.")
     private int repeat = 5;
 
-    @Option(names = "--others-max", description = "Other load, in percent of one core, above which a window is marked.")
+    @Option(
+            names = "--others-max",
+            description = "Marks a window if other work used more than this percentage of a" + " core.")
     private long othersMax = 10;
 
-    @Option(names = "--port", description = "The first port; each system takes a hundred.")
+    @Option(names = "--port", description = "The first port. Each system uses 100.")
     private int port = 21_000;
 
     @Parameters(
-            arity = "1..*",
+            arity = "0..*",
             paramLabel = "DRIVER",
             showDefaultValue = CommandLine.Help.Visibility.NEVER,
-            description = "The command that runs a system, for example: benchmarks/peers/drive HARNESS")
+            description = "The command that runs a system (default: benchmarks/peers/drive).")
     private List<String> driver = new ArrayList<>();
 
     private Comparison() {}
 
-    /** Murmuration's median of answers per second and that of p50, each divided by the other system's. */
+    /** Murmuration's median throughput and p50, each divided by the other system's. */
     record Ratio(Medians ours, Medians theirs, double perSecond, double p50) {
         Ratio(Medians ours, Medians theirs) {
             this(ours, theirs, (double) ours.perSecond() / theirs.perSecond(), (double) ours.p50() / theirs.p50());
@@ -86,7 +89,7 @@ final class Comparison implements Callable<Integer> {
         }
     }
 
-    /** What was measured beside one system. */
+    /** The results against one system. */
     record Pair(String system, String settings, List<Window> windows, List<Ratio> ratios) {}
 
     public static void main(String[] arguments) {
@@ -106,7 +109,14 @@ final class Comparison implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--seconds and --repeat must be positive.");
         }
         if (with.contains(OURS)) {
-            throw new ParameterException(spec.commandLine(), "--with names the others; leave " + OURS + " out.");
+            throw new ParameterException(
+                    spec.commandLine(), "--with lists only the other systems." + " Remove " + OURS + ".");
+        }
+        if (driver.isEmpty()) {
+            driver = List.of(System.getProperty("benchmarks.driver", "benchmarks/peers/drive"));
+            if (!canRunAll()) {
+                return CommandLine.ExitCode.USAGE;
+            }
         }
         PrintWriter out = spec.commandLine().getOut();
         List<Pair> pairs = new ArrayList<>();
@@ -127,6 +137,14 @@ final class Comparison implements Callable<Integer> {
         return failed || pairs.size() < with.size() ? 1 : 0;
     }
 
+    /** Lets the default driver report a missing system now, instead of half an hour into the run. */
+    private boolean canRunAll() throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(driver);
+        command.add("--check");
+        command.addAll(with);
+        return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
+    }
+
     private void warmUp(Driver system) throws IOException {
         for (int i = 0; i * seconds < warmUp; i++) {
             Window unused = system.measure(LOADS.get(i % LOADS.size()), seconds, othersMax);
@@ -142,9 +160,9 @@ final class Comparison implements Callable<Integer> {
         for (int pass = 0; pass < repeat; pass++) {
             for (Load load : LOADS) {
                 Callable<Window> plain = () -> ours.measure(load, seconds, othersMax);
-                Callable<Window> own = polls ? () -> theirs.standStillFor(plain) : plain;
+                Callable<Window> own = polls ? () -> theirs.pauseDuring(plain) : plain;
                 Callable<Window> other = () -> theirs.measure(load, seconds, othersMax);
-                // Whoever comes second meets what the first has left for the disk and for its collector.
+                // Alternate the order: the second system inherits the first one's disk writes and garbage collection.
                 for (Callable<Window> next : pass % 2 == 0 ? List.of(own, other) : List.of(other, own)) {
                     Window window = next.call();
                     windows.add(window);
@@ -158,7 +176,7 @@ final class Comparison implements Callable<Integer> {
         for (int i = 0; i < medians.size(); i += 2) {
             ratios.add(new Ratio(medians.get(i), medians.get(i + 1)));
         }
-        out.printf("%nMedians, and those of %s divided by those of %s:%n%s%n", OURS, system, Medians.HEAD);
+        out.printf("%nMedians, and the ratio of %s to %s:%n%s%n", OURS, system, Medians.HEAD);
         ratios.forEach(ratio -> out.println(ratio.rows()));
         return new Pair(system, settings, windows, ratios);
     }

@@ -19,24 +19,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A process that runs three nodes of some system and is their client; benchmarks/README.md says what it is asked and
- * what it answers. Of one thread.
+ * Controls a driver process, which runs three nodes of one system and acts as their client. benchmarks/README.md
+ * describes the protocol. Not thread-safe.
  */
 final class Driver implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int END_SECONDS = 60;
 
-    /** Before its first answer a driver may have to build its system. */
-    private static final Duration PATIENCE = Duration.ofMinutes(15);
-    /** Nodes hear of each other between two pauses, so that these do not add up to a time-out. */
-    private static final long BREATH_MILLIS = 300;
+    /** Generous, because a custom driver may build its system before it first responds. */
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(15);
+    /** Lets nodes exchange heartbeats between two pauses, so that the pauses do not add up to a timeout. */
+    private static final long RESUME_MILLIS = 300;
 
     private final String system;
     private final Process process;
     private final PrintWriter requests;
     private final BufferedReader answers;
 
-    /** What is asked in a window; the payload of a read is 0. */
+    /** The workload of a window. The payload of a read is 0. */
     record Load(String operation, int open, int payload) {}
 
     Driver(List<String> command, String system, int firstPort) throws IOException {
@@ -49,24 +49,24 @@ final class Driver implements AutoCloseable {
         answers = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** Its version and what is set, as soon as the system answers. */
+    /** Returns the system's configuration, once the system is running. */
     String settings() throws IOException {
-        return ask("settings", PATIENCE);
+        return ask("settings", RESPONSE_TIMEOUT);
     }
 
-    /** Other load of more than {@code othersMax} percent of a core marks the window. */
+    /** Measures one window, and marks it if other work used more than {@code othersMax} percent of a core. */
     Window measure(Load load, int seconds, long othersMax) throws IOException {
         List<ProcessHandle> own = processes();
         CpuTimes before = CpuTimes.now(own.stream());
-        JsonNode said = JSON.readTree(ask(
+        JsonNode response = JSON.readTree(ask(
                 load.operation() + " " + load.open() + " " + load.payload() + " " + seconds,
-                PATIENCE.plusSeconds(seconds)));
+                RESPONSE_TIMEOUT.plusSeconds(seconds)));
         CpuTimes after = CpuTimes.now(own.stream());
-        long perSecond = said.required("opsPerSec").asLong();
+        long perSecond = response.required("opsPerSec").asLong();
         Map<String, Double> cpu = new LinkedHashMap<>();
-        cpu.put("leader", micros(said.required("cpuLeader").asDouble(), perSecond));
-        cpu.put("followers", micros(2 * said.required("cpuFollower").asDouble(), perSecond));
-        cpu.put("client", micros(said.required("cpuClient").asDouble(), perSecond));
+        cpu.put("leader", micros(response.required("cpuLeader").asDouble(), perSecond));
+        cpu.put("followers", micros(2 * response.required("cpuFollower").asDouble(), perSecond));
+        cpu.put("client", micros(response.required("cpuClient").asDouble(), perSecond));
         long others = after.othersPercent(before);
         long stolen = after.stolenPercent(before);
         return new Window(
@@ -74,22 +74,22 @@ final class Driver implements AutoCloseable {
                 system,
                 "",
                 perSecond,
-                said.required("errors").asLong(),
+                response.required("errors").asLong(),
                 "",
-                said.required("p50us").asLong(),
-                said.required("p99us").asLong(),
-                said.required("p999us").asLong(),
-                said.required("maxUs").asLong(),
+                response.required("p50us").asLong(),
+                response.required("p99us").asLong(),
+                response.required("p999us").asLong(),
+                response.required("maxUs").asLong(),
                 cpu,
                 others,
                 stolen,
                 others + stolen > othersMax);
     }
 
-    /** None of this system's processes runs while another one is measured. */
-    Window standStillFor(Callable<Window> other) throws Exception {
+    /** Pauses all of this system's processes while the other system is measured. */
+    Window pauseDuring(Callable<Window> other) throws Exception {
         String pids = processes().stream().map(each -> " " + each.pid()).collect(Collectors.joining());
-        // They go on when the shell's input ends, and so also if this process is killed.
+        // The shell resumes them when its input ends, which also happens if this process is killed.
         String script = "trap '' INT TERM PIPE; kill -STOP" + pids + "; echo; read end; kill -CONT" + pids;
         Process guard = new ProcessBuilder("sh", "-c", script).start();
         try {
@@ -98,7 +98,7 @@ final class Driver implements AutoCloseable {
         } finally {
             guard.getOutputStream().close();
             guard.waitFor();
-            TimeUnit.MILLISECONDS.sleep(BREATH_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(RESUME_MILLIS);
         }
     }
 
@@ -111,7 +111,7 @@ final class Driver implements AutoCloseable {
         return Window.micros(Duration.ofNanos(Math.round(cores * 1e9)), perSecond);
     }
 
-    String ask(String request, Duration patience) throws IOException {
+    String ask(String request, Duration timeout) throws IOException {
         requests.println(request);
         FutureTask<String> line = new FutureTask<>(answers::readLine);
         Thread reader = new Thread(line, system + "-answer");
@@ -119,21 +119,21 @@ final class Driver implements AutoCloseable {
         reader.start();
         String answer;
         try {
-            answer = line.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            answer = line.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("Interrupted while waiting for " + system + ".", e);
         } catch (ExecutionException e) {
-            throw new IOException("Cannot read the answer of " + system + ": " + e.getCause(), e);
+            throw new IOException("Cannot read the response of " + system + ": " + e.getCause(), e);
         } catch (TimeoutException e) {
             throw new IOException(
-                    "The driver of " + system + " gave no answer to \"" + request + "\" within " + patience.toSeconds()
-                            + " s; see what it printed above.",
+                    "The driver of " + system + " did not respond to \"" + request + "\" within " + timeout.toSeconds()
+                            + " s. See its output above.",
                     e);
         }
         if (answer == null) {
-            throw new IOException("The driver of " + system + " ended without an answer to \"" + request
-                    + "\"; see what it printed above.");
+            throw new IOException("The driver of " + system + " exited without responding to \"" + request
+                    + "\". See its output above.");
         }
         return answer;
     }

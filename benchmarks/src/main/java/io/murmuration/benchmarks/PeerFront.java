@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A pipelined TCP front on loopback, the same that the harness puts before systems without a remote client. A request
- * is id (8 bytes), length (4), data; a reply id (8), whether it succeeded (1), value (8), big endian. Two threads for
- * each connection: one reads, one writes and flushes when nothing more waits.
+ * A pipelined TCP front end on loopback, used by Murmuration and jgroups-raft in the comparison. A request is an id (8
+ * bytes), a length (4) and data. A reply is the id (8), a success flag (1) and a value (8), all big-endian. Each
+ * connection has a reader thread, and a writer thread that flushes when its queue is empty.
  */
-final class PeerFront {
+public final class PeerFront {
     private static final Logger LOG = LoggerFactory.getLogger(PeerFront.class);
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int REQUEST_BYTES_MAX = 1 << 20;
@@ -38,12 +38,12 @@ final class PeerFront {
         this.handler = handler;
     }
 
-    /** What goes back; none for the end of the connection. */
+    /** The value is null if the request failed. */
     private record Reply(long id, @Nullable Long value) {}
 
-    /** Listens, and answers each request by what the handler's stage completes with. */
+    /** Starts listening, and replies to each request with the result of the handler. */
     @SuppressWarnings("AddressSelection") // Loopback has no name service.
-    static void serve(int port, Function<byte[], CompletionStage<Long>> handler) throws IOException {
+    public static void serve(int port, Function<byte[], CompletionStage<Long>> handler) throws IOException {
         ServerSocket server = new ServerSocket();
         server.setReuseAddress(true);
         server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -65,7 +65,7 @@ final class PeerFront {
                 long id = in.readLong();
                 int length = in.readInt();
                 if (length < 1 || length > REQUEST_BYTES_MAX) {
-                    throw new IOException("A request of " + length + " bytes came; something else speaks here.");
+                    throw new IOException("Invalid request length " + length + ". The client uses another protocol.");
                 }
                 byte[] data = new byte[length];
                 in.readFully(data);
@@ -94,7 +94,6 @@ final class PeerFront {
         }
     }
 
-    /** What a thread does. */
     @FunctionalInterface
     private interface Work {
         void run() throws IOException, InterruptedException;

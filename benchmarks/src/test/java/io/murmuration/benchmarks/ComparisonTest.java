@@ -54,7 +54,7 @@ final class ComparisonTest {
         assertThat(run("slow,absent")).isOne();
 
         assertThat(pairs()).hasSize(1);
-        assertThat(errors.toString()).contains("The driver of absent ended without an answer");
+        assertThat(errors.toString()).contains("The driver of absent exited without responding");
     }
 
     @Test
@@ -62,7 +62,7 @@ final class ComparisonTest {
         try (Driver mute = new Driver(List.of("sh", "-c", "while read line; do :; done"), "mute", 0)) {
             assertThatIOException()
                     .isThrownBy(() -> mute.ask("settings", Duration.ofSeconds(1)))
-                    .withMessageContaining("mute gave no answer to \"settings\" within 1 s");
+                    .withMessageContaining("mute did not respond to \"settings\" within 1 s");
         }
     }
 
@@ -73,12 +73,12 @@ final class ComparisonTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aSystemThatPollsStandsStillAndGoesOn() throws Exception {
+    void pausesAndResumesASystemThatPolls() throws Exception {
         try (Driver polling = new Driver(List.of("sh", "-c", "while read line; do echo $$; done"), "polling", 0);
                 Driver ours = new Driver(List.of("sh", "-c", DRIVER), "murmuration", 0)) {
             Path status = Path.of("/proc", polling.settings(), "status");
 
-            Window window = polling.standStillFor(() -> {
+            Window window = polling.pauseDuring(() -> {
                 await().until(() -> Files.readString(status).contains("(stopped)"));
                 return ours.measure(new Driver.Load("add", 1, 64), 1, 10);
             });

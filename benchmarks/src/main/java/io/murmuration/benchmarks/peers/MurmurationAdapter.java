@@ -1,0 +1,28 @@
+package io.murmuration.benchmarks.peers;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** Runs Murmuration through {@code benchmarks/node}, whose path is in the system property {@code benchmarks.node}. */
+public final class MurmurationAdapter implements PeerAdapter {
+    public MurmurationAdapter() {}
+
+    @Override
+    public String settings() {
+        return "default settings, " + System.getenv().getOrDefault("MURMURATION_JVM", "-Xmx1g");
+    }
+
+    @Override
+    public List<String> command(int node, Ports ports, Path directory) {
+        return List.of(
+                System.getProperty("benchmarks.node"),
+                String.valueOf(node),
+                String.valueOf(ports.base()),
+                directory.toString());
+    }
+
+    @Override
+    public PeerClient client(Ports ports) {
+        return new TcpClient(ports);
+    }
+}
