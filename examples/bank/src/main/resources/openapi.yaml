@@ -463,7 +463,8 @@ components:
         role:
           type: string
           enum:
-            [leader, follower, candidate, pre-candidate, learner, recovering, founding, waiting, stopped, stalled]
+            [leader, follower, candidate, pre-candidate, learner, recovering, founding, waiting, stopped, stalled,
+             forked, duplicate]
         term:
           type: integer
           format: int64
@@ -490,6 +491,19 @@ components:
           type: array
           items:
             type: string
+        outgoing:
+          type: array
+          description: During a membership change, the voters of the previous configuration.
+          items:
+            type: string
+        learners:
+          type: array
+          items:
+            type: string
+        change:
+          type: string
+          nullable: true
+          description: The membership change in progress.
         matched:
           type: object
           description: On the leader, the highest index known to be replicated on each other member.

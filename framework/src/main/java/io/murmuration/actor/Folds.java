@@ -12,7 +12,7 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
  */
 @Deprecated
 public final class Folds extends FoldExecutor {
-    private Folds(ExecutorService pool) {
+    Folds(ExecutorService pool) {
         super(pool);
     }
 

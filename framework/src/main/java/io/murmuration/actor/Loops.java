@@ -12,7 +12,7 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
  */
 @Deprecated
 public final class Loops extends EventLoopGroup {
-    private Loops(ThreadFactory factory) {
+    Loops(ThreadFactory factory) {
         super(1, factory);
     }
 

@@ -136,7 +136,8 @@ public final class StoredForms {
         } catch (CodecException e) {
             throw e;
         } catch (ClassNotFoundException e) {
-            throw new CodecException("The class " + command.manifest() + " is not on the class path.", e);
+            throw new CodecException(
+                    "The class " + GroupCodec.typeOf(command.manifest()) + " is not on the class path.", e);
         } catch (Exception | LinkageError e) {
             throw new CodecException(
                     "Bytes of serializer " + command.serializer() + " and manifest \"" + command.manifest()

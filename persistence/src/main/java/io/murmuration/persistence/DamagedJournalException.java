@@ -26,18 +26,26 @@ public final class DamagedJournalException extends StorageException {
     private final String file;
     private final long offset;
     private final String finding;
+    private final String remedy;
 
     DamagedJournalException(Path file, long offset, String finding) {
-        this(file, offset, finding, "");
+        this(file, offset, finding, "", " " + REMEDY);
     }
 
-    private DamagedJournalException(Path file, long offset, String finding, String extent) {
+    private DamagedJournalException(Path file, long offset, String finding, String extent, String remedy) {
         super(
-                "The journal is corrupt in " + file + " at offset " + offset + ": " + finding + extent + " " + REMEDY,
+                "The journal is corrupt in " + file + " at offset " + offset + ": " + finding + extent + remedy,
                 new StreamCorruptedException(finding));
         this.file = file.toString();
         this.offset = offset;
         this.finding = finding;
+        this.remedy = remedy;
+    }
+
+    /** For a file that is not part of the journal. Nothing is lost, so the usual remedy does not apply. */
+    static DamagedJournalException foreignFile(Path file) {
+        String finding = "this file does not belong to the journal; move it elsewhere and start the node again.";
+        return new DamagedJournalException(file, 0, finding, "", "");
     }
 
     /** Describes what is wrong at the offset. */
@@ -47,7 +55,8 @@ public final class DamagedJournalException extends StorageException {
 
     /** Returns a copy whose message also describes what is lost. */
     DamagedJournalException withExtent(String sentence) {
-        DamagedJournalException told = new DamagedJournalException(Path.of(file), offset, finding, " " + sentence);
+        DamagedJournalException told =
+                new DamagedJournalException(Path.of(file), offset, finding, " " + sentence, remedy);
         told.setStackTrace(getStackTrace());
         return told;
     }

@@ -75,7 +75,7 @@ final class InspectionReader {
                 ? JournalFiles.listAll(disk, journal)
                 : new JournalFiles(Collections.emptySortedSet(), List.of(), List.of(), List.of());
         refuseUnused(files, identity);
-        files.foreign().forEach(file -> add(JournalFiles.notOurs(file)));
+        files.foreign().forEach(file -> add(DamagedJournalException.foreignFile(file)));
         UUID id = identity == null ? idOf(files.numbers()) : identity.journal();
         SegmentWriter.Place place = new SegmentWriter.Place(disk, journal, id, settings);
         JournalIndex index;

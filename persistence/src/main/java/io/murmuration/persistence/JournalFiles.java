@@ -22,15 +22,9 @@ record JournalFiles(SortedSet<Long> numbers, List<Path> unfinished, List<Path> s
     static JournalFiles list(Disk disk, Path folder) throws IOException {
         JournalFiles files = listAll(disk, folder);
         if (!files.foreign.isEmpty()) {
-            throw notOurs(files.foreign.get(0));
+            throw DamagedJournalException.foreignFile(files.foreign.get(0));
         }
         return files;
-    }
-
-    /** Creates the exception for a foreign file. */
-    static DamagedJournalException notOurs(Path file) {
-        return new DamagedJournalException(
-                file, 0, "this file does not belong to the journal; move it elsewhere and start the node again.");
     }
 
     /** Lists the directory, including foreign files. */

@@ -315,7 +315,7 @@ final class DamageTest {
 
         assertThatThrownBy(() -> open(foreign, 400))
                 .hasMessageContaining("notes.txt")
-                .hasMessageContaining("move it");
+                .hasMessageEndingWith("move it elsewhere and start the node again.");
         assertThatThrownBy(() -> open(noSegment, 400))
                 .hasMessageContaining("does not begin with a Murmuration segment header");
     }

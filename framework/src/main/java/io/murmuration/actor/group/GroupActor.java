@@ -58,6 +58,9 @@ public final class GroupActor implements ReplicaActors.Supervisor {
     private StartMode mode;
     private boolean reseeds;
 
+    /** Whether the data behind the tombstone is gone. An earlier process may have died before that. */
+    private boolean eraseFinished;
+
     /** Why the next run of the replica must halt, until its journal records that. */
     private @Nullable Halt pendingHalt;
 
@@ -131,6 +134,7 @@ public final class GroupActor implements ReplicaActors.Supervisor {
         private @Nullable GroupDriver driver;
         private boolean shuttingDown;
         private boolean diverged;
+        private boolean finishesErase;
 
         /** Why the replica must not restart, or null. */
         private @Nullable String staysDown;
@@ -153,6 +157,11 @@ public final class GroupActor implements ReplicaActors.Supervisor {
             StoreRecord.Erased tombstone = journal.metadata().erased();
             if (tombstone != null && mode.findsDeleted(journal)) {
                 return deleted(tombstone.deletedAt());
+            }
+            if (tombstone != null && journal.incarnation() == null && !eraseFinished) {
+                // A new replica gets another incarnation, and would never find the snapshots of the old one.
+                finishesErase = true;
+                return stopActors();
             }
             String refusal = mode.refusal(settings, journal);
             if (refusal != null) {
@@ -274,12 +283,12 @@ public final class GroupActor implements ReplicaActors.Supervisor {
         }
 
         private Behavior<GroupMessage> erased(@Nullable Throwable failure) {
+            eraseFinished = true;
             if (failure != null) {
-                log().error(
-                                "[{}/{}] data of the deleted group remains until it is started again",
-                                name,
-                                settings.node(),
-                                failure);
+                log().error("[{}/{}] some data of the erased replica remains on disk", name, settings.node(), failure);
+            }
+            if (finishesErase) {
+                return shuttingDown ? GracefulShutdown.end(gateway, closeReason()) : begin();
             }
             if (mode.create()) {
                 pendingHalt = null;
@@ -372,6 +381,10 @@ public final class GroupActor implements ReplicaActors.Supervisor {
 
         private Behavior<GroupMessage> stop(String reason) {
             gateway.tell(new GatewayMessage.ReplicaDown("stopped", reason));
+            return stopActors();
+        }
+
+        private Behavior<GroupMessage> stopActors() {
             actors.stop();
             timers.startSingleTimer(new GroupMessage.StillStopping(), STOP_TIMEOUT);
             return stopping();
@@ -380,7 +393,7 @@ public final class GroupActor implements ReplicaActors.Supervisor {
         private Behavior<GroupMessage> stopping() {
             if (actors.living().isEmpty()) {
                 timers.cancelAll();
-                if (deletedAt > 0) {
+                if (deletedAt > 0 || finishesErase) {
                     return erasing();
                 }
                 if (shuttingDown) {

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * Erases a replica whose Store is not running. It writes a tombstone, which voids all earlier records, and then deletes
- * those records and the snapshots. After a crash in between, another run finishes the job. A replica that has not
+ * Erases a replica whose store is not running. It writes a tombstone, which voids all earlier records, and then deletes
+ * the snapshots and those records. After a crash in between, another run finishes the job. A replica that has not
  * activated feature level 2 gets no tombstone, so that the node can still be rolled back.
  */
 public final class ReplicaEraser {
@@ -80,7 +80,7 @@ public final class ReplicaEraser {
                 && (committed.contains(self) || journal.members().contains(self));
     }
 
-    /** Inner, since its superclass asks for the ids of the plugins while it is being constructed. */
+    /** An inner class, because the superclass constructor reads the plugin ids. */
     private final class Writer extends AbstractPersistentActor {
         private final Replay replay = new Replay();
         private @Nullable InvariantViolation corrupt;
@@ -88,6 +88,7 @@ public final class ReplicaEraser {
         private @Nullable UUID incarnation;
         private StoreRecord.@Nullable Erased tombstone;
         private long tombstoneAt;
+        private long deleteUpTo;
 
         @Override
         public String persistenceId() {
@@ -125,14 +126,14 @@ public final class ReplicaEraser {
         @Override
         public Receive createReceive() {
             return receiveBuilder()
-                    .match(DeleteMessagesSuccess.class, done -> deleteSnapshots(SnapshotSelectionCriteria.latest()))
-                    .match(DeleteSnapshotsSuccess.class, done -> end(null))
+                    .match(DeleteSnapshotsSuccess.class, done -> deleteMessages(deleteUpTo))
+                    .match(DeleteMessagesSuccess.class, done -> end(null))
                     .match(DeleteSnapshotsFailure.class, failed -> end(failed.cause()))
                     .match(DeleteMessagesFailure.class, failed -> end(failed.cause()))
                     .build();
         }
 
-        /** Notes the identity itself, so that a journal whose records contradict each other can be erased too. */
+        /** Tracks the identity separately, so that a journal whose records contradict each other can be erased too. */
         private void read(StoreRecord record) {
             StoreRecord.Base base = record instanceof StoreRecord.PrefixDropped dropped
                     ? dropped.base()
@@ -161,7 +162,7 @@ public final class ReplicaEraser {
                 if (tombstone == null) {
                     end(null);
                 } else {
-                    deleteMessages(tombstoneAt - 1);
+                    delete(tombstoneAt - 1);
                 }
                 return;
             }
@@ -171,12 +172,18 @@ public final class ReplicaEraser {
             } else if (reason.deletedAt() == 0
                     && journal != null
                     && journal.members().featureLevel() < FeatureLevel.LINEAGE) {
-                deleteMessages(lastSequenceNr());
+                delete(lastSequenceNr());
             } else {
                 persist(
                         new StoreRecord.Erased(id, incarnation, reason.deletedAt()),
-                        written -> deleteMessages(lastSequenceNr() - 1));
+                        written -> delete(lastSequenceNr() - 1));
             }
+        }
+
+        /** The snapshots go first, because only the records say under which incarnation they are stored. */
+        private void delete(long sequenceNr) {
+            deleteUpTo = sequenceNr;
+            deleteSnapshots(SnapshotSelectionCriteria.latest());
         }
 
         /** Null if the records contradict each other. */

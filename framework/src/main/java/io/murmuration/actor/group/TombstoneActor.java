@@ -22,12 +22,12 @@ import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
 /**
- * Tells a member that was away that its group is deleted, when that group no longer runs on this node. A tombstone is
- * the first record of its journal, so nothing is kept in memory for a deleted group.
+ * Tells a returning member that its group was deleted, after that group has stopped on this node. A tombstone is the
+ * first record of its journal, so nothing is kept in memory for a deleted group.
  */
 public final class TombstoneActor {
 
-    /** Part of the protocol, and no group's name. */
+    /** Part of remote paths. No group can have this name. */
     public static final String NAME = "~tombstones";
 
     /** Further questions are dropped; their senders repeat them. */
@@ -59,7 +59,7 @@ public final class TombstoneActor {
      *
      * @param settings name the node and its plugins
      * @param runs whether a group of a name runs on this node, and so answers for itself
-     * @param groupOn the way to a group, by its name, on a node
+     * @param groupOn the sender to a group on a node, by their names
      */
     public static Behavior<Object> create(
             GroupSettings settings, Predicate<String> runs, BiFunction<String, String, RemoteSender> groupOn) {
@@ -102,7 +102,7 @@ public final class TombstoneActor {
             this.back = back;
         }
 
-        /** Inner, since its superclass asks for the ids of the plugins while it is being constructed. */
+        /** An inner class, because the superclass constructor reads the plugin ids. */
         private final class Reader extends AbstractPersistentActor {
             @Override
             public String persistenceId() {

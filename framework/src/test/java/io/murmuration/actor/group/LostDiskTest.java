@@ -35,12 +35,17 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.persistence.testkit.PersistenceTestKitPlugin;
 import org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin;
+import org.apache.pekko.persistence.testkit.SnapshotMeta;
 import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
+import org.apache.pekko.persistence.testkit.javadsl.SnapshotTestKit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node of three whose disk was lost or is damaged, all its actors real; what others say is said by the test. */
 class LostDiskTest {
@@ -68,12 +73,15 @@ class LostDiskTest {
     }
 
     private static Replica<Long> start(String group) {
-        return Murmuration.get(KIT.system())
-                .start(Group.of(
-                        group,
-                        StateMachine.startingFrom(0L)
-                                .fold(Add.class, (count, add) -> count + add.amount())
-                                .covering(Add.class)));
+        return Murmuration.get(KIT.system()).start(group(group));
+    }
+
+    private static Group<Long> group(String name) {
+        return Group.of(
+                name,
+                StateMachine.startingFrom(0L)
+                        .fold(Add.class, (count, add) -> count + add.amount())
+                        .covering(Add.class));
     }
 
     @AfterAll
@@ -161,7 +169,7 @@ class LostDiskTest {
         Replica<Long> replica = start("member");
         Awaitility.await("a member, whether it asks for votes yet or not")
                 .atMost(PATIENCE)
-                .until(() -> result(replica.status()).members().contains("n2"));
+                .until(() -> result(replica.status()).groupId().equals(GROUP.toString()));
         Peer wiped = new Peer("n2", new UUID(0, 22));
 
         LoggingTestKit.warn("The group knows " + N2 + ", but " + wiped + " asks to take part")
@@ -172,6 +180,33 @@ class LostDiskTest {
                     say("member", wiped, new FoundingRpc.AreYouEmpty());
                     return null;
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 7})
+    void aNewReplicaFinishesAnEraseThatACrashHasInterrupted(long deletedAt) {
+        String group = "interrupted" + deletedAt;
+        String journal = "murmuration|" + group + "|n1";
+        String snapshots = journal + "|" + FORMER.incarnation();
+        StoreRecord tombstone = new StoreRecord.Erased(GROUP, FORMER.incarnation(), deletedAt);
+        JOURNAL.persistForRecovery(
+                journal,
+                List.of(
+                        new StoreRecord.Prepared(FORMER.incarnation()),
+                        new StoreRecord.Founded(GROUP, MEMBERS),
+                        tombstone));
+        SnapshotTestKit store = SnapshotTestKit.create(KIT.system());
+        store.persistForRecovery(snapshots, List.of(Pair.create(SnapshotMeta.create(5), "the old state")));
+
+        Group<Long> again = group(group);
+        Murmuration node = Murmuration.get(KIT.system());
+        Replica<Long> replica = deletedAt == 0 ? node.start(again) : node.create(again);
+
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> JOURNAL.persistedInStorage(journal).get(0).equals(tombstone));
+        assertThat(store.persistedInStorage(snapshots)).isEmpty();
+        assertThat(await(replica, "founding").why()).doesNotContain("restarted");
     }
 
     @Test
