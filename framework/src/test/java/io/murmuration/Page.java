@@ -14,10 +14,7 @@ final class Page {
     private static final Pattern LABEL = Pattern.compile("^\\[([^\\]]+)\\]: (\\S+)$");
     private static final Pattern SAMPLE = Pattern.compile("^<!-- sample: (\\S+)#(\\S+) -->$");
 
-    private static final Pattern AWAITED = Pattern.compile("^<!-- awaited: (.+) -->$");
-
     private final String name;
-    private final List<String> awaited = new ArrayList<>();
     private final List<Integer> oddLines = new ArrayList<>();
     private final List<Span> spans = new ArrayList<>();
     private final Map<String, String> labels = new TreeMap<>();
@@ -82,11 +79,6 @@ final class Page {
             labels.put(label.group(1), label.group(2));
             return;
         }
-        Matcher names = AWAITED.matcher(line);
-        if (names.matches()) {
-            awaited.addAll(List.of(names.group(1).split(" ")));
-            return;
-        }
         if (line.chars().filter(letter -> letter == '`').count() % 2 == 1) {
             oddLines.add(number);
         }
@@ -99,11 +91,6 @@ final class Page {
 
     String name() {
         return name;
-    }
-
-    /** Names of what the page tells of and no source declares yet. */
-    List<String> awaited() {
-        return awaited;
     }
 
     List<Span> spans() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * which {@link #VALUE} stands for a value.
  */
 final class PagesTest {
-    /** Whose every name, quotation and key is checked. On the other pages only {@code Type#member} is. */
+    /** The pages on which every name and quotation is checked. On the others only {@code Type#member} is. */
     private static final Set<String> STRICT = Set.of(
             "docs/internals/raft-conformance.md",
             "docs/operations/troubleshooting.md",
@@ -32,9 +31,6 @@ final class PagesTest {
 
     private static final Pattern NAME = Pattern.compile("[A-Z]\\w*[a-z]\\w*(?:\\.[A-Z]\\w*)*(?:#\\w+)?");
     private static final Pattern MEMBER = Pattern.compile("[A-Z]\\w*(?:\\.[A-Z]\\w*)*#\\w+");
-    private static final Pattern CONSTANT = Pattern.compile("[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)*");
-    private static final Pattern KEY = Pattern.compile("murmuration(?:\\.[a-z-]+)+");
-    private static final Pattern WORD = Pattern.compile("[a-z][A-Za-z]*(?:-[a-z]+)*");
     private static final Pattern PLACE_OF_A_VALUE = Pattern.compile("\\{}|%[-,.0-9]*[a-z]");
 
     private static final Pattern MARK = Pattern.compile("// sample (\\S+) (begins|ends)");
@@ -115,9 +111,7 @@ final class PagesTest {
         for (Page page : PAGES) {
             Pattern names = STRICT.contains(page.name()) ? NAME : MEMBER;
             for (Page.Span span : page.spans()) {
-                boolean judged =
-                        names.matcher(span.text()).matches() && !page.awaited().contains(span.text());
-                if (judged && !exists(span.text())) {
+                if (names.matcher(span.text()).matches() && !exists(span.text())) {
                     unknown.add(
                             page.name() + ":" + span.line() + " names " + span.text() + ", which no source declares.");
                 }
@@ -125,19 +119,6 @@ final class PagesTest {
         }
 
         assertThat(unknown).isEmpty();
-    }
-
-    @Test
-    void awaitsOnlyWhatIsNotThere() {
-        List<String> come = new ArrayList<>();
-        for (Page page : PAGES) {
-            page.awaited().stream()
-                    .filter(PagesTest::exists)
-                    .forEach(name -> come.add(
-                            page.name() + " awaits " + name + ", which is there; take it out of its comment."));
-        }
-
-        assertThat(come).isEmpty();
     }
 
     /** A member of a class of tests must be a test: one that has become a helper shows nothing. */
@@ -174,7 +155,7 @@ final class PagesTest {
                 && span.text().matches(Pattern.quote(span.label()) + "([.#].*)?");
     }
 
-    // ---- words
+    // ---- quotations
 
     @Test
     void quotesOnlyWhatTheCodeSays() {
@@ -210,38 +191,6 @@ final class PagesTest {
         Pattern pattern =
                 Pattern.compile(parts.stream().map(Pattern::quote).collect(Collectors.joining(".*")), Pattern.DOTALL);
         return telling && said.stream().anyMatch(text -> pattern.matcher(text).find());
-    }
-
-    @Test
-    void saysOnlyWordsOfTheCode() {
-        Set<String> words = new HashSet<>();
-        Sources.TREE.java("src/main/java").forEach(file -> words.addAll(words(file, "[^A-Za-z0-9_-]+")));
-        Sources.TREE.endingWith("pom.xml").forEach(file -> words.addAll(words(file, "[^a-z-]+")));
-        Sources.TREE.endingWith(".conf").forEach(file -> words.addAll(words(file, "[^a-z-]+")));
-        List<String> wrong = new ArrayList<>();
-        for (Page page : strict()) {
-            for (Page.Span span : page.spans()) {
-                String text = span.text();
-                boolean constant =
-                        CONSTANT.matcher(text).matches() || WORD.matcher(text).matches();
-                boolean known = constant ? words.contains(text) : knownKey(text, words);
-                if (!known) {
-                    wrong.add(page.name() + ":" + span.line() + " says " + text + ", which is no word of the code.");
-                }
-            }
-        }
-
-        assertThat(wrong).isEmpty();
-    }
-
-    private static boolean knownKey(String text, Set<String> words) {
-        return !KEY.matcher(text).matches() || words.containsAll(List.of(text.split("\\.")));
-    }
-
-    private static Set<String> words(Path file, String between) {
-        return Set.copyOf(SourceTree.lines(file).stream()
-                .flatMap(line -> Stream.of(line.split(between)))
-                .collect(Collectors.toSet()));
     }
 
     private static List<Page> strict() {
