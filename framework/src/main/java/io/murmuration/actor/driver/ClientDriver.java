@@ -21,7 +21,7 @@ public final class ClientDriver implements Effect.Port {
         /** Sends to the log of this node's replica; called only while that runs. */
         void toLog(Wire wire);
 
-        /** Sends {@link GatewayMessage.Flush} to the gateway itself, behind the messages that are waiting. */
+        /** Sends {@link GatewayMessage.Flush} to the gateway itself, after the messages that are waiting. */
         void flushSoon();
 
         void answer(Effect.Answer answer);
@@ -32,7 +32,7 @@ public final class ClientDriver implements Effect.Port {
 
         void fail(Effect.Fail fail);
 
-        /** Has the state machine serve reads; called only while the replica runs. */
+        /** Passes reads to the state machine; called only while the replica runs. */
         void read(Effect.Query reads);
     }
 

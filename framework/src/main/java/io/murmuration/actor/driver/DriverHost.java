@@ -19,6 +19,6 @@ public interface DriverHost {
     /** Called before each effect of a core. The simulator checks the effect here, and may crash the process. */
     default void beforeEffect(Object effect) {}
 
-    /** Called when the driver takes a message from another node as one of its own group. */
+    /** Called when the driver accepts a message from another node as belonging to its group. */
     default void accepted(Wire wire) {}
 }

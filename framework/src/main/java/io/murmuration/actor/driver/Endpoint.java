@@ -4,7 +4,7 @@ package io.murmuration.actor.driver;
 public enum Endpoint {
     GROUP,
     ELECTION,
-    /** The election actor, by a heartbeat batch that is shared with other groups. */
+    /** The election actor, through a heartbeat batch that is shared with other groups. */
     ELECTION_BATCHED,
     LOG,
     MACHINE,

@@ -100,7 +100,7 @@ public final class GroupDriver implements Founding.Port {
         this.reporter = new BootstrapReporter(core, host);
     }
 
-    /** The reply to a node that has spoken for a deleted group, or null if this is not that group's tombstone. */
+    /** The reply to a message for a deleted group, or null if this is not that group's tombstone. */
     public static @Nullable Wire replyOfTombstone(StoreRecord.@Nullable Erased tombstone, Wire asked, String node) {
         return tombstone != null && tombstone.deleted() && tombstone.group().equals(asked.group())
                 ? new Wire(
@@ -316,7 +316,7 @@ public final class GroupDriver implements Founding.Port {
         if (firstTime) {
             journal =
                     new Recovered(self.incarnation(), id, journal.ballot(), journal.base(), initial, journal.entries());
-            host.log().info("[{}/{}] group founded id={} members={}", settings.group(), self, id, initial.voters());
+            host.log().info("[{}/{}] joined group id={} members={}", settings.group(), self, id, initial.voters());
         }
         replica = new ReplicaId(settings.group(), id, self);
         host.joined(replica, firstTime);

@@ -50,21 +50,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The way of all commands and reads of one group on this node: performs what {@link Client} decides. It outlives the
- * replica and is not restarted: each of its lives has sessions of its own. Callers' stages are completed by
- * {@link CompletionDispatcher}.
+ * Handles all commands and reads of one group on this node, by performing the effects of {@link Client}. It outlives
+ * the replica and is never restarted; each instance has its own sessions. {@link CompletionDispatcher} completes the
+ * callers' stages.
  */
 public final class Gateway extends AbstractBehavior<GatewayMessage> implements ClientDriver.Host {
-    /** The Machine has carried out these reads. */
+    /** The Machine has executed these reads. */
     private record ReadsDone(long handedOver, List<Long> numbers) implements GatewayMessage {}
 
     /** A query of another node has been decoded. */
     private record Decoded(GatewayMessage.Read read, Consumer<String> delayed) implements GatewayMessage {}
 
-    /** It is time to tell other nodes why their queries are slow. */
+    /** Triggers the reports to other nodes on why their queries are slow. */
     private record ReportDelays() implements GatewayMessage {}
 
-    /** Pekko's scheduler takes no delay above 248 days, and waking early does no harm. */
+    /** Pekko's scheduler rejects delays above 248 days, and waking early is harmless. */
     private static final long WAIT_MAX_NANOS = 3_600_000_000_000L;
 
     private final String group;
@@ -92,10 +92,10 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     private boolean reportsDelays;
     private String role = "recovering";
     private String why = "The replica is being started.";
-    /** Why the replica has stopped, until a command is answered: it may have been started anew, and stop again. */
-    private String trouble = "";
+    /** Why the replica last stopped. Kept until a command is answered, because it may restart and fail again. */
+    private String lastFailure = "";
 
-    private String stopping = "The Gateway has been stopped.";
+    private String closeReason = "The Gateway has been stopped.";
 
     private Gateway(
             ActorContext<GatewayMessage> context,
@@ -105,7 +105,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             Codec codec,
             OutboundRoutes routes,
             ActorRef<GroupMessage> parent,
-            @Nullable QueryEvaluator answering,
+            @Nullable QueryEvaluator evaluator,
             CompletableFuture<String> stopped) {
         super(context);
         this.stopped = stopped;
@@ -116,11 +116,11 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         this.settings = settings;
         this.replies = new ResultTranslator(group, codec);
         this.routes = routes;
-        this.remoteQueries = answering == null
+        this.remoteQueries = evaluator == null
                 ? null
                 : new RemoteQueryHandler(
                         node,
-                        answering,
+                        evaluator,
                         codec,
                         routes,
                         ChunkSize.ordinary(context.getSystem().settings().config()));
@@ -128,21 +128,21 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         ClientSettings known = new ClientSettings(
                 group, node, settings.founders(), settings.electionTimeout(), settings.gatewayBytesMax());
         this.client = new Client(known.among(BusyGroups.of(context.getSystem())), new SecureRandom());
-        client.recovering(answering != null);
+        client.recovering(evaluator != null);
         this.driver = new ClientDriver(group, node, client, this);
     }
 
     /**
-     * A Gateway that knows nothing of its group yet.
+     * Creates the actor.
      *
      * @param group the group's name
      * @param settings the group's settings
      * @param codec decodes replies
-     * @param routes how other nodes are reached
-     * @param parent the GroupActor
-     * @param answering how queries of other nodes are answered, or null on a node without a replica
-     * @param stopped completed as {@link GatewayHandle#stopped} says
-     * @return one behaviour for the life of the node
+     * @param routes the routes to other nodes
+     * @param parent the group actor
+     * @param evaluator answers queries from other nodes, or null on a node without a replica
+     * @param stopped completed as described in {@link GatewayHandle#stopped}
+     * @return the actor's behavior
      */
     public static Behavior<GatewayMessage> create(
             String group,
@@ -150,10 +150,10 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             Codec codec,
             OutboundRoutes routes,
             ActorRef<GroupMessage> parent,
-            @Nullable QueryEvaluator answering,
+            @Nullable QueryEvaluator evaluator,
             CompletableFuture<String> stopped) {
         return FatalErrorGuard.of(Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new Gateway(context, timers, group, settings, codec, routes, parent, answering, stopped))));
+                timers -> new Gateway(context, timers, group, settings, codec, routes, parent, evaluator, stopped))));
     }
 
     // ---- messages
@@ -210,7 +210,10 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         return perform(client.readsDone(done.handedOver()));
     }
 
-    /** A query has no effect, so that one of an unknown group may be refused, and the asker need not wait. */
+    /**
+     * Refuses a query while the replica is down, so that the client need not wait. A query has no effect, so this is
+     * safe even if the group's id is unknown.
+     */
     private void serve(Wire wire, ClientRpc.Query query) {
         UUID known = driver.groupId();
         if (remoteQueries == null || replica == null || known == null) {
@@ -254,8 +257,8 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     }
 
     private Behavior<GatewayMessage> onWire(Wire wire) {
-        if (wire.body() instanceof ClientRpc.IsAt place) {
-            routes.told(wire.from().node(), place.address());
+        if (wire.body() instanceof ClientRpc.IsAt announced) {
+            routes.told(wire.from().node(), announced.address());
             return this;
         }
         UUID id = driver.groupId();
@@ -288,7 +291,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         replica = null;
         role = down.role();
         why = down.why();
-        trouble = role.equals("stopped") ? why : trouble;
+        lastFailure = role.equals("stopped") ? why : lastFailure;
         subscriptions.down();
         return drive(down);
     }
@@ -299,7 +302,8 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             StatusReplies parts = StatusReplies.down(group, id, settings, role, why, settings.founders());
             ask.parts().complete(parts);
         } else {
-            StatusReplies parts = StatusReplies.running(group, id, settings, trouble, client.view(System.nanoTime()));
+            StatusReplies parts =
+                    StatusReplies.running(group, id, settings, lastFailure, client.view(System.nanoTime()));
             StatusActor.spawn(getContext(), parts, replica, ask.parts());
         }
         return this;
@@ -318,25 +322,24 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     }
 
     private Behavior<GatewayMessage> onClose(GatewayMessage.Close close) {
-        stopping = close.why();
+        closeReason = close.why();
         subscriptions.close(close.why());
-        // What is open fails when it has stopped.
+        // If the actor stops, onStop fails the pending requests.
         return close.ends() ? Behaviors.stopped() : drive(close);
     }
 
     private Behavior<GatewayMessage> onStop() {
-        driver.perform(client.close(stopping, System.nanoTime()));
-        // Left over only if this actor failed between a decision and its effect: what was decided then is not known
-        // here.
-        commands.values().forEach(open -> completions.decided(open, replies::interrupted));
+        driver.perform(client.close(closeReason, System.nanoTime()));
+        // Requests remain only if this actor failed between a decision and its effect, so their outcome is unknown.
+        commands.values().forEach(pending -> completions.decided(pending, replies::interrupted));
         reads.values()
-                .forEach(open -> completions.decided(
-                        open.outcome(), caller -> caller.fail(new NotAppliedException.Closed(stopping))));
+                .forEach(pending -> completions.decided(
+                        pending.outcome(), caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
         queries.values()
-                .forEach(open ->
-                        completions.decided(open, caller -> caller.fail(new NotAppliedException.Closed(stopping))));
+                .forEach(pending -> completions.decided(
+                        pending, caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
         completions.tell();
-        stopped.complete(stopping);
+        stopped.complete(closeReason);
         return this;
     }
 
@@ -383,7 +386,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
 
     @Override
     public void answer(Effect.Answer answer) {
-        trouble = "";
+        lastFailure = "";
         completions.decided(commands.remove(answer.number()), caller -> replies.command(answer, caller));
     }
 
@@ -401,13 +404,14 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     @Override
     public void fail(Effect.Fail fail) {
         PendingRead read = reads.remove(fail.number());
-        RuntimeException exception = ResultTranslator.exception(read == null ? fail : withCause(fail, read), trouble);
+        RuntimeException exception =
+                ResultTranslator.exception(read == null ? fail : withCause(fail, read), lastFailure);
         completions.decided(commands.remove(fail.number()), caller -> caller.fail(exception));
         completions.decided(queries.remove(fail.number()), caller -> caller.fail(exception));
         completions.decided(read == null ? null : read.outcome(), caller -> caller.fail(exception));
     }
 
-    /** The core knows that a read was late, but not what the Machine did meanwhile. */
+    /** Adds the cause to a read's timeout. The core does not know what the Machine was doing. */
     private Effect.Fail withCause(Effect.Fail fail, PendingRead read) {
         if (replica == null || fail.failure() == Failure.OVERLOADED || !read.isOverdue(System.nanoTime())) {
             return fail;

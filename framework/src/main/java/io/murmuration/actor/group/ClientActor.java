@@ -32,12 +32,12 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands where a GroupActor stands, on a node without a replica: performs what {@link Lookup} decides, and has a
- * Gateway that sends everything to other nodes.
+ * Takes the place of the group actor on a node without a replica. It drives {@link Lookup} to find the group, and owns
+ * a Gateway that sends all requests to other nodes.
  */
 public final class ClientActor {
-    /** The members are told this node's place each so many looks, of T/2 each: a restarted one knows nothing of it. */
-    private static final int TELL_EACH = 4;
+    /** This node repeats its address after this many ticks of T/2, because a restarted member has forgotten it. */
+    private static final int ANNOUNCE_EVERY_TICKS = 4;
 
     private final ActorContext<GroupMessage> context;
     private final TimerScheduler<GroupMessage> timers;
@@ -48,12 +48,12 @@ public final class ClientActor {
     private final ActorRef<GatewayMessage> gateway;
     private final CompletableFuture<String> gatewayStopped = new CompletableFuture<>();
     private final Lookup lookup;
-    /** Founders speak of themselves by the incarnation of their disk; a client has none, and draws one for its life. */
+    /** Bootstrap messages carry an incarnation. A client has no storage, so it uses a random id per instance. */
     private final Peer self;
 
     private final DeduplicatingLogger logger;
     private boolean asked;
-    private int untold;
+    private int ticksSinceAnnouncement;
     private @Nullable String obstacle;
 
     private ClientActor(
@@ -83,16 +83,16 @@ public final class ClientActor {
     }
 
     /**
-     * The client of a group. It starts the Gateway first, and says so.
+     * Creates the actor, which starts its Gateway first.
      *
      * @param group the group's name
      * @param settings this node's settings
      * @param codec decodes replies
-     * @param routes how other nodes are reached
-     * @param inbound how other nodes reach it
-     * @param contacts the nodes whose place is known by now
-     * @param started completed with how the Gateway is reached
-     * @return its behavior
+     * @param routes the routes to other nodes
+     * @param inbound the paths under which other nodes reach this client
+     * @param contacts supplies the nodes whose addresses are currently known
+     * @param started completed as soon as the Gateway exists
+     * @return the actor's behavior
      */
     public static Behavior<GroupMessage> create(
             String group,
@@ -110,32 +110,32 @@ public final class ClientActor {
     }
 
     private Behavior<GroupMessage> begin() {
-        gateway.tell(new GatewayMessage.ReplicaDown("client", "The group is being looked for."));
+        gateway.tell(new GatewayMessage.ReplicaDown("client", "This client is looking for the group."));
         timers.startTimerWithFixedDelay(
                 new GroupMessage.Tick(), settings.electionTimeout().dividedBy(2));
-        look();
+        tick();
         return Behaviors.receive(GroupMessage.class)
                 .onMessage(Wire.class, this::on)
-                .onMessage(GroupMessage.Tick.class, again -> look())
+                .onMessage(GroupMessage.Tick.class, due -> tick())
                 .onMessage(
                         GroupMessage.Stop.class,
                         stop -> GracefulShutdown.end(gateway, "The client of group " + group + " is being stopped."))
                 .onSignal(Terminated.class, ended -> {
                     throw new IllegalStateException(
-                            "The Gateway of the client of " + group + " has ended. Restart this node.");
+                            "The Gateway of the client of " + group + " has stopped unexpectedly. Restart this node.");
                 })
                 .build();
     }
 
-    private Behavior<GroupMessage> look() {
+    private Behavior<GroupMessage> tick() {
         if (asked) {
-            tellObstacle();
+            reportObstacle();
         }
         asked = true;
         List<String> next = lookup.tick(contacts.get(), System.nanoTime());
-        if (!next.isEmpty() || ++untold >= TELL_EACH) {
-            untold = 0;
-            tellPlace(next);
+        if (!next.isEmpty() || ++ticksSinceAnnouncement >= ANNOUNCE_EVERY_TICKS) {
+            ticksSinceAnnouncement = 0;
+            announceAddress(next);
         }
         for (String node : next) {
             routes.group(node).tell(new Wire(null, self, new FoundingRpc.AreYouEmpty()));
@@ -143,22 +143,22 @@ public final class ClientActor {
         return Behaviors.same();
     }
 
-    /** Each member answers this node by itself, so each has to know where it is, also when all were started anew. */
-    private void tellPlace(List<String> asked) {
+    /** Every member replies to this node directly, so each needs its address, even after all have restarted. */
+    private void announceAddress(List<String> asked) {
         Address own = ((ExtendedActorSystem) context.getSystem().classicSystem())
                 .provider()
                 .getDefaultAddress();
         if (own.getHost().isEmpty() || own.getPort().isEmpty()) {
             return;
         }
-        String place = own.getHost().get() + ":" + own.getPort().get();
-        Wire wire = new Wire(null, self, new ClientRpc.IsAt(self.incarnation(), place));
+        String address = own.getHost().get() + ":" + own.getPort().get();
+        Wire wire = new Wire(null, self, new ClientRpc.IsAt(self.incarnation(), address));
         Set<String> nodes = new LinkedHashSet<>(asked);
         nodes.addAll(lookup.members());
         nodes.forEach(node -> routes.introduce(node, wire));
     }
 
-    private void tellObstacle() {
+    private void reportObstacle() {
         String why = lookup.obstacle();
         if (why != null && !why.equals(obstacle)) {
             logger.tell(why, false);

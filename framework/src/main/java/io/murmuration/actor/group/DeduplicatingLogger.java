@@ -5,40 +5,40 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** What is worth one line in the log, however often it is found anew. Mutable; bounded by {@link #SENTENCES_MAX}. */
+/** Logs each distinct sentence once, up to {@link #SENTENCES_MAX} sentences. Not thread-safe. */
 final class DeduplicatingLogger {
-    /** Sentences name nodes and incarnations, which others choose: beyond this many nothing is told any more. */
+    /** Sentences contain names and incarnations that other nodes choose, so further ones are dropped. */
     static final int SENTENCES_MAX = 100;
 
     private final Logger log;
-    private final String who;
-    private final Set<String> told = new HashSet<>();
+    private final String prefix;
+    private final Set<String> logged = new HashSet<>();
 
     /**
-     * Nothing has been told yet.
+     * Creates a logger.
      *
-     * @param log where to
-     * @param who group and node
+     * @param log the underlying logger
+     * @param prefix the group and node
      */
-    DeduplicatingLogger(Logger log, String who) {
+    DeduplicatingLogger(Logger log, String prefix) {
         this.log = log;
-        this.who = who;
+        this.prefix = prefix;
     }
 
     /**
-     * Logs a sentence, unless it was told before.
+     * Logs a sentence, unless it was logged before.
      *
-     * @param sentence what was found, or null
-     * @param operator whether an operator has something to do
+     * @param sentence the sentence, or null to log nothing
+     * @param warning whether to log at WARN because an operator must act; otherwise INFO
      */
-    void tell(@Nullable String sentence, boolean operator) {
-        if (sentence == null || told.size() >= SENTENCES_MAX || !told.add(sentence)) {
+    void tell(@Nullable String sentence, boolean warning) {
+        if (sentence == null || logged.size() >= SENTENCES_MAX || !logged.add(sentence)) {
             return;
         }
-        if (operator) {
-            log.warn("[{}] {}", who, sentence);
+        if (warning) {
+            log.warn("[{}] {}", prefix, sentence);
         } else {
-            log.info("[{}] {}", who, sentence);
+            log.info("[{}] {}", prefix, sentence);
         }
     }
 }

@@ -18,9 +18,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a replica that is being stopped in order leaves: it first hands leadership over, if it leads, so that nobody has
- * to notice that it is gone (thesis 3.10). It waits for that at most 2 T, and at most three seconds, since the phases
- * of Pekko's CoordinatedShutdown are short.
+ * Shuts a replica down gracefully. A leader first transfers leadership, so that the group does not have to detect its
+ * absence (thesis 3.10). The wait is at most 2 T and at most three seconds, because the phases of Pekko's
+ * CoordinatedShutdown are short.
  */
 final class GracefulShutdown {
     private static final Duration LIMIT = Duration.ofSeconds(3);
@@ -28,10 +28,10 @@ final class GracefulShutdown {
     private GracefulShutdown() {}
 
     /**
-     * The end of all: the Gateway tells all who wait why, and ends before its parent does.
+     * Runs the last step: the Gateway fails all pending requests with the reason and stops, and then its parent stops.
      *
-     * @param gateway is watched by its parent
-     * @param why what is being stopped, as a sentence
+     * @param gateway the Gateway, which the parent must be watching
+     * @param why the reason, as a sentence
      */
     static Behavior<GroupMessage> end(ActorRef<GatewayMessage> gateway, String why) {
         gateway.tell(new GatewayMessage.Close(why, true));
@@ -44,13 +44,13 @@ final class GracefulShutdown {
     }
 
     /**
-     * Waits until the replica does not lead, or need not wait for that.
+     * Waits until the replica has given up leadership, if it can, and has passed its commit index to the Store.
      *
-     * @param replica its actors; null if they do not run yet
+     * @param replica the replica's actors, or null if they have not started
      * @param electionTimeout T
-     * @param timers the GroupActor's
-     * @param then what comes afterwards
-     * @param ended what is done if an actor of the replica ends meanwhile
+     * @param timers the group actor's timers
+     * @param then supplies the next behavior, also after a timeout or a storage failure
+     * @param ended handles an actor of the replica that terminates meanwhile
      */
     static Behavior<GroupMessage> of(
             @Nullable ReplicaRefs replica,
@@ -62,8 +62,8 @@ final class GracefulShutdown {
             return then.get();
         }
         replica.election().tell(new ElectionMessage.Retire());
-        Duration patience = electionTimeout.multipliedBy(2);
-        timers.startSingleTimer(new GroupMessage.ShutdownTimeout(), patience.compareTo(LIMIT) < 0 ? patience : LIMIT);
+        Duration timeout = electionTimeout.multipliedBy(2);
+        timers.startSingleTimer(new GroupMessage.ShutdownTimeout(), timeout.compareTo(LIMIT) < 0 ? timeout : LIMIT);
         return Behaviors.receive(GroupMessage.class)
                 .onMessage(GroupMessage.Relieved.class, relieved -> {
                     replica.log().tell(new LogMessage.NoteCommit());

@@ -18,23 +18,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica goes on from: its journal and its newest snapshot, put together by {@link StartingPoint}.
+ * What a replica starts from: its journal and its newest snapshot, reconciled by {@link StartingPoint}.
  *
- * @param point what that decided
- * @param held the newest snapshot, if the replica starts from it
- * @param image what it holds
+ * @param point the result of the reconciliation
+ * @param held the newest snapshot, or null unless the replica starts from it
+ * @param image the decoded snapshot, or null unless the replica starts from it
  */
 record RecoveredState(
         StartingPoint point, @Nullable Held held, @Nullable Object image) {
     /**
-     * Puts the two together.
+     * Reconciles the journal with the snapshot.
      *
-     * @param journal what the journal says
-     * @param stored what Snapshots found
-     * @param anew whether what is here is not to be trusted, and another member is to give the state
+     * @param journal the journal's content
+     * @param stored the result of loading the newest snapshot
+     * @param reseed whether to ignore the local state and fetch another member's
      */
-    static RecoveredState of(Recovered journal, SnapshotsMessage.Stored stored, boolean anew) {
-        if (anew) {
+    static RecoveredState of(Recovered journal, SnapshotsMessage.Stored stored, boolean reseed) {
+        if (reseed) {
             return new RecoveredState(StartingPoint.withoutState(journal), null, null);
         }
         if (stored instanceof SnapshotsMessage.Newest newest) {
@@ -45,12 +45,12 @@ record RecoveredState(
         return new RecoveredState(StartingPoint.of(journal, EntryId.NONE, Members.NONE), null, null);
     }
 
-    /** What the operator is told, or null if all is well. */
+    /** Returns a warning for the operator, or null if there is none. */
     @Nullable
     String notice(SnapshotsMessage.Stored stored) {
         String why = stored instanceof SnapshotsMessage.Unreadable unreadable ? " " + unreadable.why() : "";
         return withoutState()
-                ? "This replica has no state that it could go on from, and takes one from another member." + why
+                ? "This replica has no state to start from, and will fetch one from another member." + why
                 : why.isEmpty() ? null : why.strip();
     }
 
@@ -58,7 +58,7 @@ record RecoveredState(
         return point.state() == StartingPoint.State.LOST;
     }
 
-    /** The Machine of the replica. */
+    /** Creates the replica's Machine. */
     <S> Machine<S> machine(ReplicaContext context, StateMachine<S> machine, Codec codec) {
         MachineSettings settings = MachineSettings.DEFAULT
                 .withSnapshotBytes(context.settings().snapshotEveryBytes())

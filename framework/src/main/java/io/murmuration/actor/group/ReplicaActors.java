@@ -160,7 +160,7 @@ final class ReplicaActors implements GroupDriver.Host {
         introduce(refs, state, lean, activity);
     }
 
-    /** An actor drops what comes before its references, so each gets them before another actor can send to it. */
+    /** An actor drops messages until it has the references, so each gets them before another can send to it. */
     private void introduce(ReplicaRefs all, RecoveredState state, ReplicaContext lean, MachineActivity activity) {
         all.store().tell(all);
         all.snapshots().tell(all);

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Stands in for a group's GroupActor while its replica is erased, so that the group cannot be started meanwhile. */
+/** Replaces the group actor while a replica is erased, so that the group cannot be started meanwhile. */
 public final class ReplicaRemoval {
 
     private ReplicaRemoval() {}

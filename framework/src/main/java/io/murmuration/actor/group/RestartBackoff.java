@@ -2,18 +2,18 @@ package io.murmuration.actor.group;
 
 import java.time.Duration;
 
-/** How long a replica that failed waits before it starts anew: longer each time, until one has run well. Mutable. */
+/** The exponential backoff before a failed replica restarts. A healthy run resets it. Not thread-safe. */
 final class RestartBackoff {
     private static final Duration PAUSE_MIN = Duration.ofMillis(200);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
-    /** A replica that ran so long was well: the next failure is a first one again. */
-    private static final Duration RAN_WELL = Duration.ofMinutes(1);
+    /** A run that lasts longer than this resets the backoff. */
+    private static final Duration HEALTHY_RUN = Duration.ofMinutes(1);
 
     private Duration pause = PAUSE_MIN;
 
-    /** The next pause, after a replica that ran for so many nanoseconds. */
+    /** Returns the pause after a run of the given duration. */
     Duration next(long ranNanos) {
-        if (ranNanos > RAN_WELL.toNanos()) {
+        if (ranNanos > HEALTHY_RUN.toNanos()) {
             pause = PAUSE_MIN;
         }
         Duration next = pause;

@@ -12,55 +12,55 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a replica that failed may start anew in this process (F5). The type of the failure decides, here and nowhere
- * else: damage does not heal by being read again, and after a broken safety rule going on could answer wrongly.
+ * Decides whether a failed replica may restart in this process (F5). Only the type of the failure counts: reading
+ * corrupt data again does not repair it, and after a violated invariant the replica could return wrong results.
  */
 public final class RestartPolicy {
-    /** Chains of causes are short; a circle must not hold up the end of a replica. */
+    /** Bounds the walk through the causes, so that a cycle cannot block the replica from stopping. */
     private static final int CAUSES_MAX = 50;
 
-    private static final String DOWN = " This replica stays down until this process is started again; its group goes on"
-            + " without it while a majority of the others runs.";
+    private static final String DOWN = " This replica stays down until the process restarts. Its group continues"
+            + " without it while a majority of the voters is running.";
 
     private RestartPolicy() {}
 
     /**
-     * Says what a replica failed with.
+     * Describes a replica's failure.
      *
-     * @param actor which of its actors failed
-     * @param cause what was thrown
-     * @return as a sentence; a fold's failure is no actor's
+     * @param actor the name of the actor that failed
+     * @param cause the exception
+     * @return a sentence, which does not name the actor if the application's fold failed
      */
     static String words(String actor, Throwable cause) {
         return cause instanceof FoldFailed ? String.valueOf(cause.getMessage()) : actor + " failed: " + cause;
     }
 
     /**
-     * Says that a replica cannot be stopped.
+     * Describes a replica that does not stop.
      *
      * @param group the group's name
-     * @param limit for how long it was waited for
-     * @param living its actors that have not ended
-     * @return what hangs, and what to do, as a sentence
+     * @param limit how long the group actor has waited
+     * @param living the actors that have not terminated
+     * @return the likely causes and the remedy
      */
     public static String stuck(String group, Duration limit, Collection<ActorRef<?>> living) {
         List<String> names = living.stream().map(actor -> actor.path().name()).toList();
-        return "The replica of " + group + " did not stop within " + limit.toSeconds() + " s: of its actors, these have"
-                + " not ended: " + String.join(", ", names) + ". Its journal does not answer, or its fold or a query"
-                + " does not return. Restart this node.";
+        return "The replica of " + group + " did not stop within " + limit.toSeconds() + " s. Actors still"
+                + " running: " + String.join(", ", names) + ". Its journal is not responding, or a fold or query is"
+                + " blocked. Restart this node.";
     }
 
     /**
-     * Decides.
+     * Decides whether a replica stays down until the process restarts.
      *
-     * @param failure what the replica failed with, or null if it is not known
-     * @return why the replica stays down until the process is started again, as a sentence; null if it may start anew
+     * @param failure the replica's failure, or null if it is unknown
+     * @return the reason why it stays down, or null if it may restart
      */
     static @Nullable String staysDown(@Nullable Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
             if (cause instanceof FoldFailed) {
-                // Whatever it was that the user's code threw.
+                // The application's exception is not examined, whatever its type.
                 return null;
             }
             if (cause instanceof ForkDetected) {
@@ -68,17 +68,17 @@ public final class RestartPolicy {
                 return null;
             }
             if (cause instanceof Diverged) {
-                // It says itself what to look for; what it starts from may be as wrong as what it holds.
+                // The exception names the remedy. A restart is not safe, because the snapshot may have diverged too.
                 return DOWN.strip();
             }
             if (cause instanceof InvariantViolation) {
-                return "What this replica knows or has stored contradicts itself: unseen damage, or a bug."
+                return "This replica's data contradicts itself, because of undetected corruption or a bug."
                         + DOWN
-                        + " Keep its data folder and its log for the report.";
+                        + " Keep the node's data directory and log output for a bug report.";
             }
-            // What a serializer throws that does not know the bytes, and, as their cause, what journals throw.
+            // Serializers throw this for unknown bytes, and journals use it as the cause of a corruption error.
             if (cause instanceof ObjectStreamException) {
-                return "What is stored cannot be understood, and does not heal by being read again." + DOWN;
+                return "The stored data cannot be decoded, and reading it again will not help." + DOWN;
             }
             cause = cause.getCause();
         }

@@ -31,7 +31,7 @@ public record StartMode(boolean create, boolean first) {
         return !create && erased != null && erased.deleted() && journal.incarnation() == null;
     }
 
-    /** Why the replica must not run, or null. A bootstrap option that is tolerated would stay in place for good. */
+    /** Why the replica must not run, or null. If the bootstrap option were tolerated, operators would leave it set. */
     @Nullable
     String refusal(GroupSettings settings, Recovered journal) {
         return first && journal.group() != null && isFirstFounder(settings)

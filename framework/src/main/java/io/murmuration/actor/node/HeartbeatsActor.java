@@ -25,37 +25,37 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 /** Runs the {@link HeartbeatsDriver} that all groups of this node share. */
 public final class HeartbeatsActor extends AbstractBehavior<Object> implements HeartbeatsDriver.Host {
     /**
-     * A group's Election wants to say something to another node's.
+     * Adds a message from a group's Election to the batch for another node.
      *
      * @param group the group's name
-     * @param node the other node
-     * @param wire a heartbeat, or the answer to one
+     * @param node the destination node
+     * @param wire a heartbeat or a heartbeat reply
      */
     record Post(String group, String node, Wire wire) {}
 
     /**
-     * A group's Election runs on this node from now on.
+     * A group's Election has started on this node.
      *
      * @param group the group's name
-     * @param election is told what comes for it
+     * @param election receives the group's messages
      */
     record Register(String group, ActorRef<ElectionMessage> election) {}
 
     /**
-     * A group dozes and relies on other nodes.
+     * Sets the nodes that a quiescent group relies on.
      *
      * @param group the group's name
-     * @param nodes the nodes; empty if it is awake again
+     * @param nodes the nodes, or empty if the group is active again
      */
     record Rely(String group, List<String> nodes) {}
 
     private record Flush() {}
 
-    /** What it says to itself while some group dozes. */
+    /** The messages that this actor sends itself while a group is quiescent. */
     enum Watch {
-        /** It is time to say that this node is there. */
+        /** Send this node's liveness message. */
         TICK,
-        /** All that was in the mailbox at the tick has been seen. */
+        /** The messages that were waiting at the tick have been handled. */
         DRAINED
     }
 
@@ -77,12 +77,12 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> implements H
     }
 
     /**
-     * The node's one HeartbeatsActor.
+     * Creates the actor, of which each node has one.
      *
      * @param node this node's name
-     * @param others leads to the one of another node
+     * @param others returns the sender to the heartbeat actor of a node
      * @param timeout T
-     * @return its behavior
+     * @return the actor's behavior
      */
     static Behavior<Object> create(String node, Function<String, RemoteSender> others, Duration timeout) {
         return Behaviors.setup(

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The leader's check that it can decode a proposed command. The sender has checked only its own version of the types.
- * Mutable; used by one Log.
+ * Not thread-safe.
  */
 public final class DecodeCheck implements Predicate<Encoded> {
 

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class ElectionActor implements ElectionDriver.FailureDetector {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionActor.class);
 
-    /** After a pause of the process, the time for the messages in its sockets and mailboxes to arrive. */
+    /** How long to wait after a pause of this process, so that the messages in its sockets and mailboxes arrive. */
     private static final Duration DRAIN_TIME = Duration.ofMillis(20);
 
     private final OutboundRoutes routes;

@@ -9,15 +9,15 @@ import io.murmuration.core.model.Recovered;
 import java.util.UUID;
 
 /**
- * What Election, Log and Machine of one replica are started with.
+ * What the actors of one replica are started with.
  *
  * @param group the group's name
  * @param id the group's id
- * @param self this node in this life of its disk
+ * @param self this node and its incarnation
  * @param settings the group's settings
  * @param recovered what the Store read from the journal
- * @param memory what all groups of this node share
- * @param routes how other nodes are reached
+ * @param memory the budget that all groups of this node share
+ * @param routes the routes to other nodes
  */
 public record ReplicaContext(
         String group,
@@ -31,7 +31,7 @@ public record ReplicaContext(
         return new ReplicaId(group, id, self);
     }
 
-    /** The same with another content of the journal. */
+    /** Returns a copy with other journal content. */
     public ReplicaContext with(Recovered other) {
         return new ReplicaContext(group, id, self, settings, other, memory, routes);
     }

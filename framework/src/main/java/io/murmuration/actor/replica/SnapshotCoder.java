@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns what a Machine is into bytes and back. Thread-safe if both functions are; it takes as long as the state is
- * large, and is never called on a thread of the protocol.
+ * Encodes and decodes a Machine's image. The time grows with the state, so this is never called on a protocol thread.
+ * Thread-safe if its functions are.
  *
- * @param encode an image of the Machine, in the form in which it is stored
- * @param decode the reverse
- * @param bytesMax the largest snapshot
- * @param immutable whether an image can be encoded while folding goes on
+ * @param encode converts an image to its stored form
+ * @param decode the inverse of {@code encode}
+ * @param bytesMax the maximum size of a snapshot
+ * @param immutable whether an image can be encoded while folding continues
  */
 public record SnapshotCoder(
         Function<Object, Snapshot> encode,
@@ -36,12 +36,12 @@ public record SnapshotCoder(
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCoder.class);
 
-    /** For images that are always immutable. */
+    /** Creates a coder for images that are always immutable. */
     SnapshotCoder(Function<Object, Snapshot> encode, Function<Snapshot, Object> decode, long bytesMax) {
         this(encode, decode, bytesMax, image -> true);
     }
 
-    /** For the images of a group's Machine. Each snapshot is verified. */
+    /** Creates the coder for a group's Machine. It verifies each snapshot that it encodes. */
     public static SnapshotCoder of(ReplicaContext replica, Codec codec) {
         return new SnapshotCoder(
                 image -> verified((Image<?>) image, replica, codec),
@@ -58,7 +58,7 @@ public record SnapshotCoder(
         }
         if (!settings.snapshotOverrides().contains(replica.group())) {
             throw new Codec.CodecException(
-                    result.failure() + ", or accept the loss with" + " murmuration.accept-unverified-snapshots = [\""
+                    result.failure() + ", or accept the loss with murmuration.accept-unverified-snapshots = [\""
                             + replica.group() + "\"]",
                     null);
         }
@@ -72,10 +72,10 @@ public record SnapshotCoder(
         return result.encoded();
     }
 
-    /** All bytes of a snapshot and their checksum. */
+    /** An encoded snapshot and its checksum. */
     record Bytes(Blocks bytes, long checksum) {}
 
-    /** What the bytes hold. */
+    /** A decoded snapshot. */
     record Content(EntryId last, Members members, Object image) {}
 
     /** Whether the image may have been modified by later folds, so that it must not be encoded. */
@@ -89,7 +89,7 @@ public record SnapshotCoder(
         return new Bytes(bytes, bytes.checksum());
     }
 
-    /** What a snapshot store has read, if its checksum fits. */
+    /** Returns the bytes that a snapshot store has loaded, or null if their type or checksum is wrong. */
     static @Nullable Blocks intact(Object stored, SnapshotId id) {
         if (!(stored instanceof byte[][] arrays)) {
             return null;
@@ -98,12 +98,12 @@ public record SnapshotCoder(
         return bytes.checksum() == id.checksum() ? bytes : null;
     }
 
-    /** A snapshot of another group is never installed. */
+    /** Decodes a snapshot. Rejects one of another group, so that it is never installed. */
     Content fromBytes(UUID group, Blocks bytes) {
         Snapshot snapshot = SnapshotFormat.fromBlocks(bytes);
         if (!snapshot.group().equals(group)) {
             throw new MalformedException(
-                    "The snapshot belongs to the group " + snapshot.group() + ", and this is " + group + ".");
+                    "The snapshot belongs to group " + snapshot.group() + ", not to this group (" + group + ").");
         }
         return new Content(snapshot.last(), snapshot.members(), decode.apply(snapshot));
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the newest snapshot of a replica that can be read and decoded, and says of each other why it cannot be. */
+/** Finds a replica's newest snapshot that can be read and decoded, and logs why it skips each newer one. */
 final class SnapshotFinder {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFinder.class);
 
@@ -44,18 +44,18 @@ final class SnapshotFinder {
         upTo(Long.MAX_VALUE, null);
     }
 
-    /** {@code passedOver} says why newer ones cannot be used, or is null if there is none. */
-    private void upTo(long index, @Nullable String passedOver) {
+    /** {@code skipReason} says why the last snapshot was skipped, or is null if none was. */
+    private void upTo(long index, @Nullable String skipReason) {
         loads.newest(
                 0,
                 index,
                 found -> {
                     if (found != null) {
                         decode(found);
-                    } else if (passedOver == null) {
+                    } else if (skipReason == null) {
                         answer.accept(new SnapshotsMessage.None());
                     } else {
-                        answer.accept(new SnapshotsMessage.Unreadable(passedOver));
+                        answer.accept(new SnapshotsMessage.Unreadable(skipReason));
                     }
                 },
                 cause -> answer.accept(
@@ -70,27 +70,27 @@ final class SnapshotFinder {
                     return () -> answer.accept(stored);
                 },
                 why -> () -> {
-                    String passedOver =
+                    String skipReason =
                             "The snapshot at index " + index + " of " + id + " cannot be used (" + why + ").";
                     LOG.warn(
-                            "[{}/{} snapshots] passes over a snapshot and looks for an older one ({})",
+                            "[{}/{} snapshots] skipping a snapshot and looking for an older one ({})",
                             context.group(),
                             context.self().node(),
-                            passedOver);
-                    upTo(index - 1, passedOver);
+                            skipReason);
+                    upTo(index - 1, skipReason);
                 });
     }
 
     private SnapshotsMessage.Stored decoded(long index, Object stored) {
         if (!(stored instanceof byte[][] arrays)) {
             throw new MalformedException(
-                    "It is a " + stored.getClass().getName() + ", which no replica of this version saves.");
+                    "It is a " + stored.getClass().getName() + ", which is not a snapshot format of this version.");
         }
         Blocks bytes = Blocks.of(arrays);
         Content content = coder.fromBytes(context.id(), bytes);
         EntryId last = content.last();
         if (last.index() != index) {
-            throw new MalformedException("It ends at " + last + " and is stored under " + index + ".");
+            throw new MalformedException("It ends at " + last + ", but is stored under index " + index + ".");
         }
         Held held = new Held(new SnapshotId(context.self(), index, bytes.checksum()), last, bytes.size());
         return new SnapshotsMessage.Newest(held, content.members(), content.image());

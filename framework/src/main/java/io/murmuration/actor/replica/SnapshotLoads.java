@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * Mutable. Loads of one Snapshots, one after the other: the snapshot store's answer to one that failed does not say
- * which was meant.
+ * Runs snapshot loads one at a time, because the store's reply to a failed load does not identify the request. Not
+ * thread-safe.
  */
 final class SnapshotLoads {
     private final LoadCall call;
@@ -29,13 +29,13 @@ final class SnapshotLoads {
         this.call = call;
     }
 
-    /** The newest of a range. Some stores ignore its lower bound. */
+    /** Loads the newest snapshot in a range. Some stores ignore the lower bound. */
     void newest(long minIndex, long maxIndex, Consumer<@Nullable SelectedSnapshot> found, Consumer<Throwable> failed) {
         waiting.add(new Load(minIndex, maxIndex, found, failed));
         next();
     }
 
-    /** The one at an index. */
+    /** Loads the snapshot at an index. */
     void exactly(long index, Consumer<@Nullable SelectedSnapshot> found, LongConsumer failed) {
         waiting.add(new Load(index, index, found, cause -> failed.accept(index)));
         next();

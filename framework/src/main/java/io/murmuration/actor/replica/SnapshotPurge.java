@@ -5,8 +5,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutable. Deletes the stored snapshots above an index, one by one. A range with a lower bound cannot be used:
- * pekko-persistence-jdbc ignores that bound and would delete all of them.
+ * Deletes the stored snapshots above an index, one by one. It cannot delete a range, because pekko-persistence-jdbc
+ * ignores the lower bound and would delete all snapshots. Not thread-safe.
  */
 final class SnapshotPurge {
 

@@ -40,15 +40,15 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * The shell of a replica's {@link Snapshots} (§7): it keeps them in the Pekko snapshot store, as {@code byte[][]} under
- * their index, and encodes and decodes on a dispatcher of its own.
+ * Runs a replica's {@link SnapshotsDriver} (§7). It keeps snapshots in the Pekko snapshot store, as {@code byte[][]}
+ * under their Raft index, and encodes and decodes them on a separate dispatcher.
  *
- * <p>A classic actor behind a typed face: only a persistent actor reaches a snapshot store, and the typed one persists
- * under its own numbers. It never persists an event. It is never restarted: what it cannot deal with, it says as
- * {@link SnapshotsMessage.Failed} to its GroupActor, and stops.
+ * <p>It is a classic persistent actor with a typed reference: only a persistent actor can reach a snapshot store, and a
+ * typed one stores snapshots under its own sequence numbers. It persists no events. It never restarts in place; after a
+ * failure, it sends {@link SnapshotsMessage.Failed} to the group actor and stops.
  */
 public final class SnapshotsActor {
-    /** Where snapshots are encoded and decoded. */
+    /** The dispatcher that encodes and decodes snapshots. */
     static final String DISPATCHER = "murmuration.snapshot-dispatcher";
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotsActor.class);
@@ -67,14 +67,15 @@ public final class SnapshotsActor {
     }
 
     /**
-     * Starts the Snapshots of a replica as a child of its GroupActor, which may watch it. It expects
-     * {@link SnapshotsMessage.LoadNewest} first, then {@link ReplicaRefs}; what comes before these is dropped.
+     * Starts the actor as a child of the group actor, which may watch it. It expects
+     * {@link SnapshotsMessage.LoadNewest} or {@link SnapshotsMessage.Distrust} first, then {@link ReplicaRefs}. Until
+     * then it answers status requests and drops all other messages.
      *
-     * @param parent the GroupActor's context
+     * @param parent the group actor's context
      * @param name the child's name
-     * @param replica what the replica is started with
-     * @param coder how a Machine's image is encoded and decoded
-     * @return where to speak to it
+     * @param replica the replica's context
+     * @param coder encodes and decodes the Machine's image
+     * @return the new actor
      */
     public static ActorRef<SnapshotsMessage> spawn(
             ActorContext<GroupMessage> parent, String name, ReplicaContext replica, SnapshotCoder coder) {
@@ -91,7 +92,7 @@ public final class SnapshotsActor {
         try {
             return new Persistent();
         } catch (RuntimeException e) {
-            throw failed("The snapshot plugin cannot be started; look at murmuration.snapshot-plugin.", e);
+            throw failed("The snapshot plugin cannot be started. Check murmuration.snapshot-plugin.", e);
         }
     }
 
@@ -105,25 +106,25 @@ public final class SnapshotsActor {
         return "[" + context.group() + "/" + context.self().node() + " snapshots]";
     }
 
-    /** An act that ends work done elsewhere; it runs on this actor's thread. */
-    private record Then(Runnable act) {}
+    /** Completes a background task on this actor's thread. */
+    private record Completion(Runnable action) {}
 
-    /** Inner, since its superclass asks for the ids of the plugins while it is being constructed. */
+    /** An inner class, because its superclass reads the plugin ids in its constructor. */
     private final class Persistent extends AbstractPersistentActorWithTimers implements SnapshotsDriver.Storage {
         private final BackgroundTasks background = new BackgroundTasks(
                 getContext().getSystem().dispatchers().lookup(DISPATCHER),
-                act -> getSelf().tell(new Then(act), getSelf()));
+                action -> getSelf().tell(new Completion(action), getSelf()));
         private final SnapshotLoads loads = new SnapshotLoads(this::load);
-        private final FatalErrorGuard.Guard intact = new FatalErrorGuard.Guard();
-        private boolean asked;
-        private boolean known;
+        private final FatalErrorGuard.Guard errorGuard = new FatalErrorGuard.Guard();
+        private boolean loadRequested;
+        private boolean storeKnown;
         private @Nullable Held newest;
         private @Nullable SnapshotsDriver driver;
-        /** Who is told when another node's snapshot has taken the place of those that are here. */
-        private @Nullable ActorRef<GroupMessage> distrusting;
+        /** During a reseed, the actor to notify once another node's snapshot has replaced the stored ones. */
+        private @Nullable ActorRef<GroupMessage> reseedReplyTo;
 
         private long savingAt;
-        /** Deletes the distrusted snapshots. It could not tell a new one from those, so a save waits for it. */
+        /** Deletes the snapshots from before a reseed. It cannot recognize a new snapshot, so saves wait for it. */
         private @Nullable SnapshotPurge purge;
 
         private Effect.@Nullable Save saveAfterPurge;
@@ -150,9 +151,7 @@ public final class SnapshotsActor {
             return savingAt;
         }
 
-        /**
-         * A recovery has a deadline of its own, which a large snapshot could miss: it is loaded by an explicit call.
-         */
+        /** Recovery has its own timeout, which a large snapshot could exceed, so snapshots are loaded explicitly. */
         @Override
         public Recovery recovery() {
             return Recovery.create(SnapshotSelectionCriteria.none());
@@ -163,7 +162,7 @@ public final class SnapshotsActor {
             try {
                 super.aroundPreStart();
             } catch (RuntimeException e) {
-                throw failed("The snapshot plugin cannot be started; look at murmuration.snapshot-plugin.", e);
+                throw failed("The snapshot plugin cannot be started. Check murmuration.snapshot-plugin.", e);
             }
         }
 
@@ -175,7 +174,7 @@ public final class SnapshotsActor {
         @Override
         public Receive createReceive() {
             return receiveBuilder()
-                    .match(Then.class, then -> guarded(then.act()))
+                    .match(Completion.class, completion -> guarded(completion.action()))
                     .match(SnapshotsMessage.class, message -> guarded(() -> on(message)))
                     .match(LoadSnapshotResult.class, result -> guarded(() -> loads.found(result.snapshot())))
                     .match(LoadSnapshotFailed.class, result -> guarded(() -> loads.failed(result.cause())))
@@ -204,8 +203,8 @@ public final class SnapshotsActor {
                 loadNewest(load.replyTo());
             } else if (message instanceof SnapshotsMessage.Distrust distrust) {
                 distrust(distrust.replyTo());
-            } else if (message instanceof ReplicaRefs named) {
-                begin(named);
+            } else if (message instanceof ReplicaRefs refs) {
+                begin(refs);
             } else if (message instanceof SnapshotsMessage.AskStatus ask) {
                 ask.replyTo().tell(started == null ? new StatusPart.OfSnapshots(SnapshotsView.NONE) : started.status());
             } else if (started != null) {
@@ -216,14 +215,14 @@ public final class SnapshotsActor {
             }
         }
 
-        private void begin(ReplicaRefs named) {
-            if (!known) {
-                throw new InvariantViolation("Snapshots must know what is stored before it begins: LoadNewest first.");
+        private void begin(ReplicaRefs refs) {
+            if (!storeKnown) {
+                throw new InvariantViolation("The snapshot actor received ReplicaRefs before LoadNewest completed.");
             }
             if (driver == null) {
                 ActorHost host = new ActorHost(
                         context,
-                        named,
+                        refs,
                         LOG,
                         System::nanoTime,
                         delay -> timers().startSingleTimer(
@@ -234,12 +233,12 @@ public final class SnapshotsActor {
         }
 
         private void loadNewest(ActorRef<? super SnapshotsMessage.Stored> replyTo) {
-            if (asked) {
+            if (loadRequested) {
                 return;
             }
-            asked = true;
+            loadRequested = true;
             new SnapshotFinder(context, persistenceId(), coder, loads, background, stored -> {
-                        known = true;
+                        storeKnown = true;
                         newest = stored instanceof SnapshotsMessage.Newest found ? found.held() : null;
                         replyTo.tell(stored);
                     })
@@ -247,31 +246,31 @@ public final class SnapshotsActor {
         }
 
         private void distrust(ActorRef<GroupMessage> replyTo) {
-            if (!asked) {
-                asked = true;
-                known = true;
-                distrusting = replyTo;
+            if (!loadRequested) {
+                loadRequested = true;
+                storeKnown = true;
+                reseedReplyTo = replyTo;
                 replyTo.tell(new SnapshotsMessage.None());
             }
         }
 
-        /** What was distrusted goes only now, also what reached further than the new one. */
+        /** Completes a reseed by deleting the old snapshots, including those with a higher index than the new one. */
         private void replaced(long index) {
-            ActorRef<GroupMessage> told = distrusting;
-            if (told != null) {
-                distrusting = null;
-                // One that was pulled before and reaches further is what this node holds now.
+            ActorRef<GroupMessage> requester = reseedReplyTo;
+            if (requester != null) {
+                reseedReplyTo = null;
+                // Keep a snapshot with a higher index if this node has already pulled one.
                 Held held = running().newest();
                 long kept = held == null ? index : Math.max(index, held.id().index());
                 deleteSnapshots(SnapshotSelectionCriteria.create(kept - 1, Long.MAX_VALUE));
                 SnapshotPurge started =
-                        new SnapshotPurge(kept, loads, this::deleteSnapshot, failure -> purged(told, failure));
+                        new SnapshotPurge(kept, loads, this::deleteSnapshot, failure -> purged(requester, failure));
                 purge = started;
                 started.start();
             }
         }
 
-        private void purged(ActorRef<GroupMessage> told, @Nullable Throwable failure) {
+        private void purged(ActorRef<GroupMessage> requester, @Nullable Throwable failure) {
             if (failure != null) {
                 LOG.warn(
                         "{} could not delete the snapshots from before reseed() ({}); call it again, or"
@@ -280,7 +279,7 @@ public final class SnapshotsActor {
                         String.valueOf(failure));
             }
             purge = null;
-            told.tell(new SnapshotsMessage.Replaced());
+            requester.tell(new SnapshotsMessage.Replaced());
             Effect.Save waiting = saveAfterPurge;
             saveAfterPurge = null;
             if (waiting != null) {
@@ -297,8 +296,8 @@ public final class SnapshotsActor {
 
         private void deleteFailed(DeleteSnapshotsFailure failure) {
             LOG.warn(
-                    "{} could not delete old snapshots ({}); they take up space until the next deletion,"
-                            + " look at this node's disk",
+                    "{} could not delete old snapshots ({}); they use space until the next deletion."
+                            + " Check this node's disk.",
                     name(),
                     String.valueOf(failure.cause()));
         }
@@ -310,8 +309,8 @@ public final class SnapshotsActor {
                         if (coder.needsPause(effect.image())) {
                             return () -> running().needsPause(effect);
                         }
-                        Bytes made = coder.toBytes(effect.image());
-                        return () -> running().encoded(effect, made.bytes(), made.checksum());
+                        Bytes encoded = coder.toBytes(effect.image());
+                        return () -> running().encoded(effect, encoded.bytes(), encoded.checksum());
                     },
                     why -> () -> running().encodingFailed(effect, why.replaceFirst("\\.$", "")));
         }
@@ -370,15 +369,15 @@ public final class SnapshotsActor {
 
         @Override
         public void onRecoveryFailure(Throwable cause, Option<Object> event) {
-            fail("The journal cannot be asked for " + persistenceId() + ".", cause);
+            fail("Recovery of " + persistenceId() + " from the journal failed.", cause);
         }
 
         /** An exception must not reach the supervisor: by default it would restart this actor in place. */
-        private void guarded(Runnable act) {
+        private void guarded(Runnable action) {
             try {
-                intact.run(act);
+                errorGuard.run(action);
             } catch (RuntimeException e) {
-                fail("The Snapshots of " + persistenceId() + " cannot go on.", e);
+                fail("The snapshot actor of " + persistenceId() + " failed.", e);
             }
         }
 

@@ -33,15 +33,14 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * The replica's one persistent actor: the only writer of its journal. Records are written in the order in which they
- * were handed over, whoever hands them over; {@link StoreMessage.Written} leaves only after the journal has said that
- * the write is durable.
+ * The only writer of a replica's journal. It writes records in the order in which it receives them, across all owners,
+ * and sends {@link StoreMessage.Written} only after the journal has reported the write as durable.
  *
- * <p>A classic actor behind a typed face: {@code persistAllAsync} goes on accepting while a write is in flight, and
- * events can be deleted up to a chosen point; the typed {@code EventSourcedBehavior} can do neither. It is never
- * restarted: whatever goes wrong, it says {@link StoreMessage.Failed} to its GroupActor and stops, since after a failed
- * write nobody knows what is in the journal but who reads it anew. What is in flight is bounded by those who hand it
- * over: at most two batches of Log, one ballot.
+ * <p>It is a classic persistent actor with a typed reference: {@code persistAllAsync} accepts more writes while one is
+ * in flight, and events can be deleted up to a chosen point. The typed {@code EventSourcedBehavior} can do neither. It
+ * never restarts in place, because after a failed write only a new replay shows what the journal holds. It sends
+ * {@link StoreMessage.Failed} to the group actor and stops. The owners bound the writes in flight: at most two batches
+ * from Log, and one term and vote from Election.
  */
 public final class StoreActor {
     private static final Logger LOG = LoggerFactory.getLogger(StoreActor.class);
@@ -57,13 +56,13 @@ public final class StoreActor {
     }
 
     /**
-     * Starts the Store of a replica as the child {@code store} of its GroupActor, which receives
-     * {@link StoreMessage.Loaded} or {@link StoreMessage.Failed}, and may watch it.
+     * Starts the Store as the child {@code store} of the group actor, which receives {@link StoreMessage.Loaded} or
+     * {@link StoreMessage.Failed}, and may watch it.
      *
-     * @param parent the GroupActor's context
+     * @param parent the group actor's context
      * @param group the group's name
      * @param settings the group's settings
-     * @return where to write
+     * @return the new actor
      */
     public static ActorRef<StoreMessage> spawn(
             ActorContext<GroupMessage> parent, String group, GroupSettings settings) {
@@ -80,13 +79,13 @@ public final class StoreActor {
         try {
             return new Writer();
         } catch (RuntimeException e) {
-            throw failed(noPlugin(), e);
+            throw failed(pluginFailure(), e);
         }
     }
 
-    private String noPlugin() {
+    private String pluginFailure() {
         return "The journal plugin " + settings.journalPlugin() + " or the snapshot plugin " + settings.snapshotPlugin()
-                + " cannot be started; look at murmuration.journal-plugin and murmuration.snapshot-plugin.";
+                + " cannot be started. Check murmuration.journal-plugin and murmuration.snapshot-plugin.";
     }
 
     private <E extends Throwable> E failed(String why, E cause) {
@@ -95,18 +94,18 @@ public final class StoreActor {
         return cause;
     }
 
-    /** A status is read where no stack trace is: the sentence itself says what was found. */
-    private static String said(Throwable cause) {
+    /** A status has no stack trace, so its text must include the cause. */
+    private static String describe(Throwable cause) {
         return cause.getMessage() == null ? cause + "." : cause.getMessage();
     }
 
-    /** A write that the journal has not answered for, record by record, in the order of its records. */
+    /** A write that is not yet acknowledged. The journal confirms its records one by one, in order. */
     private static final class InFlight {
         private final StoreMessage.Write write;
         private final ActorRef<? super StoreMessage.Written> owner;
         private final List<StoreRecord> records;
-        /** Up to here earlier records are needed no more once this write is durable; 0 if it makes none needless. */
-        private final long needless;
+        /** Once this write is durable, the records up to this sequence number can be deleted; 0 for none. */
+        private final long obsoleteUpTo;
 
         private int durable;
 
@@ -114,16 +113,16 @@ public final class StoreActor {
                 StoreMessage.Write write,
                 ActorRef<? super StoreMessage.Written> owner,
                 List<StoreRecord> records,
-                long needless) {
+                long obsoleteUpTo) {
             this.write = write;
             this.owner = owner;
             this.records = records;
-            this.needless = needless;
+            this.obsoleteUpTo = obsoleteUpTo;
         }
 
-        /** Whether the record, the very object that was handed over, is the one that this write waits for. */
+        /** Counts the record as durable and returns true if it is this write's next one, compared by identity. */
         @SuppressWarnings("ReferenceEquality")
-        boolean takes(StoreRecord stored) {
+        boolean accept(StoreRecord stored) {
             boolean next = !isDurable() && records.get(durable) == stored;
             durable += next ? 1 : 0;
             return next;
@@ -134,22 +133,22 @@ public final class StoreActor {
         }
     }
 
-    /** Inner, since its superclass asks for the ids of the plugins while it is being constructed. */
+    /** An inner class, because its superclass reads the plugin ids in its constructor. */
     private final class Writer extends AbstractPersistentActor {
-        /** Only while the journal is read: the log belongs to Log afterwards. */
+        /** Null after recovery, because Log then owns the entries. */
         private @Nullable Replay replay = new Replay();
 
-        private final Map<StoreMessage.Owner, Long> handedOver = new EnumMap<>(StoreMessage.Owner.class);
+        private final Map<StoreMessage.Owner, Long> lastSequences = new EnumMap<>(StoreMessage.Owner.class);
         private @Nullable LastBallot ballot;
         private final JournalPrefix prefix = new JournalPrefix();
-        /** The number of the last record that was read from the journal, and then of the last one handed over to it. */
+        /** The sequence number of the last record that was replayed from the journal or submitted to it. */
         private long last;
 
         private long deleted;
         private @Nullable ReplicaRefs refs;
         private final Deque<InFlight> inFlight = new ArrayDeque<>();
         private boolean finishing;
-        private final FatalErrorGuard.Guard intact = new FatalErrorGuard.Guard();
+        private final FatalErrorGuard.Guard errorGuard = new FatalErrorGuard.Guard();
 
         @Override
         public String persistenceId() {
@@ -166,7 +165,7 @@ public final class StoreActor {
             return settings.snapshotPlugin();
         }
 
-        /** Snapshots of the state belong to another actor; this one starts from records alone. */
+        /** Snapshots belong to another actor; this one recovers from records alone. */
         @Override
         public Recovery recovery() {
             return Recovery.create(SnapshotSelectionCriteria.none());
@@ -177,7 +176,7 @@ public final class StoreActor {
             try {
                 super.aroundPreStart();
             } catch (RuntimeException e) {
-                throw failed(noPlugin(), e);
+                throw failed(pluginFailure(), e);
             }
         }
 
@@ -188,7 +187,7 @@ public final class StoreActor {
                     .match(RecoveryCompleted.class, done -> guarded(this::loaded))
                     .matchAny(unknown -> {
                         throw new InvariantViolation("The journal of " + persistenceId() + " holds a "
-                                + unknown.getClass().getName() + ", which is no record of a replica.");
+                                + unknown.getClass().getName() + ", which is not a replica's record.");
                     })
                     .build();
         }
@@ -197,7 +196,7 @@ public final class StoreActor {
         public Receive createReceive() {
             return receiveBuilder()
                     .match(StoreMessage.Write.class, write -> guarded(() -> write(write)))
-                    .match(ReplicaRefs.class, named -> refs = named)
+                    .match(ReplicaRefs.class, received -> refs = received)
                     .match(StoreMessage.Finish.class, finish -> finish())
                     .match(DeleteMessagesSuccess.class, done -> {})
                     .match(DeleteMessagesFailure.class, this::notDeleted)
@@ -205,12 +204,12 @@ public final class StoreActor {
         }
 
         /**
-         * Records are stored one behind the other; what an earlier start threw away is missing at the beginning only. A
-         * journal that rejected a write may have stored the next one by the time this actor stopped.
+         * Rejects a gap in the sequence numbers, because deletion only ever removes a prefix. A gap can arise when a
+         * journal rejects a write and stores the next one before this actor stops.
          */
         private void replay(StoreRecord record) {
             if (last > 0 && lastSequenceNr() != last + 1) {
-                throw new InvariantViolation("The journal of " + persistenceId() + " goes on at sequence number "
+                throw new InvariantViolation("The journal of " + persistenceId() + " continues at sequence number "
                         + lastSequenceNr() + " after " + last + ": records are missing.");
             }
             last = lastSequenceNr();
@@ -219,7 +218,7 @@ public final class StoreActor {
         }
 
         private Replay replaying() {
-            return Objects.requireNonNull(replay, "The journal is read once.");
+            return Objects.requireNonNull(replay, "The journal has already been replayed.");
         }
 
         private void loaded() {
@@ -235,51 +234,50 @@ public final class StoreActor {
                 return;
             }
             ActorRef<? super StoreMessage.Written> owner = owner(write.owner());
-            Long before = handedOver.put(write.owner(), write.sequence());
+            Long before = lastSequences.put(write.owner(), write.sequence());
             if (before != null && before >= write.sequence()) {
-                throw new InvariantViolation("Write sequences of " + write.owner() + " only rise: " + before
+                throw new InvariantViolation("Write sequences of " + write.owner() + " must increase: " + before
                         + " cannot be followed by " + write.sequence() + ".");
             }
-            LastBallot order = Objects.requireNonNull(ballot, "Commands are handled only after the recovery.");
+            LastBallot lastBallot = Objects.requireNonNull(ballot, "Commands are handled only after the recovery.");
             List<StoreRecord> records = new ArrayList<>(write.records().size());
-            long needless = 0;
-            for (StoreRecord handed : write.records()) {
-                StoreRecord record = order.next(handed);
+            long obsoleteUpTo = 0;
+            for (StoreRecord submitted : write.records()) {
+                StoreRecord record = lastBallot.next(submitted);
                 records.add(record);
                 prefix.requireNoHole(record);
-                needless = Math.max(needless, prefix.next(++last, record));
+                obsoleteUpTo = Math.max(obsoleteUpTo, prefix.next(++last, record));
             }
-            inFlight.add(new InFlight(write, owner, records, needless));
+            inFlight.add(new InFlight(write, owner, records, obsoleteUpTo));
             persistAllAsync(records, stored -> guarded(() -> stored(stored)));
         }
 
         /**
-         * The journal has answered for a record. Where it need not keep the order of its answers
-         * ({@code write-response-global-order = off}), those of a write can come before the last ones of the write
-         * before it, and Pekko gives each to whichever handler is next: so it is the record itself that says what is
-         * durable, and nothing is acknowledged before all that was handed over earlier.
+         * Handles the journal's confirmation of a record. With {@code write-response-global-order = off}, confirmations
+         * of a write can overtake those of the previous one, and Pekko passes each to whichever handler is next. The
+         * record itself therefore identifies what is durable, and no write is acknowledged before all earlier ones.
          */
         private void stored(StoreRecord record) {
             for (InFlight write : inFlight) {
-                if (write.takes(record)) {
+                if (write.accept(record)) {
                     acknowledge();
                     stopIfFinished();
                     return;
                 }
             }
             throw new InvariantViolation("The journal of " + persistenceId() + " stored a "
-                    + record.getClass().getSimpleName() + " that nobody waits for.");
+                    + record.getClass().getSimpleName() + " that no write in flight expects.");
         }
 
         private void acknowledge() {
             while (!inFlight.isEmpty() && inFlight.element().isDurable()) {
                 InFlight durable = inFlight.remove();
-                delete(durable.needless);
+                delete(durable.obsoleteUpTo);
                 durable.owner.tell(new StoreMessage.Written(durable.write.owner(), durable.write.sequence()));
             }
         }
 
-        /** The record that makes the earlier ones needless is durable. */
+        /** Called once the record that supersedes these records is durable. */
         private void delete(long upTo) {
             if (upTo > deleted) {
                 deleted = upTo;
@@ -287,10 +285,10 @@ public final class StoreActor {
             }
         }
 
-        /** Nothing is wrong but the space that it takes: the next deletion takes these with it. */
+        /** A failed deletion only wastes space, and the next deletion includes these records. */
         private void notDeleted(DeleteMessagesFailure failure) {
             LOG.warn(
-                    "[{}/{} store] records that are needed no more could not be deleted toSequenceNr={}",
+                    "[{}/{} store] could not delete obsolete records toSequenceNr={}",
                     group,
                     settings.node(),
                     failure.toSequenceNr(),
@@ -303,7 +301,7 @@ public final class StoreActor {
             }
             if (refs == null) {
                 throw new InvariantViolation(
-                        "The Store was handed a write by " + owner + " before it was told who that is.");
+                        "The Store received a write from " + owner + " before it received ReplicaRefs.");
             }
             return owner == StoreMessage.Owner.ELECTION ? refs.election() : refs.log();
         }
@@ -314,8 +312,8 @@ public final class StoreActor {
         }
 
         /**
-         * Behind everything that was handed over. Not by {@code deferAsync}: a deferred event can overtake the answers
-         * to a write, too.
+         * Stops after all writes in flight. {@code deferAsync} cannot do this, because a deferred event can also
+         * overtake the confirmations of a write.
          */
         private void stopIfFinished() {
             if (finishing && inFlight.isEmpty()) {
@@ -330,34 +328,34 @@ public final class StoreActor {
                             + (event.isEmpty()
                                     ? ""
                                     : " at a record of type "
-                                            + event.get().getClass().getSimpleName()) + ": " + said(cause),
+                                            + event.get().getClass().getSimpleName()) + ": " + describe(cause),
                     cause);
         }
 
-        /** Pekko stops this actor after it. The record may be stored or not: only a new replay tells. */
+        /** Pekko stops this actor afterwards. Only a new replay shows whether the record was stored. */
         @Override
         public void onPersistFailure(Throwable cause, Object event, long sequenceNr) {
             fail(
                     "The journal of " + persistenceId() + " failed at sequence number " + sequenceNr
-                            + "; whether the record is stored is unknown: " + said(cause),
+                            + "; whether the record is stored is unknown: " + describe(cause),
                     cause);
         }
 
-        /** Pekko would only log it and go on with a hole in the journal. */
+        /** By default, Pekko would log the rejection and continue with a gap in the journal. */
         @Override
         public void onPersistRejected(Throwable cause, Object event, long sequenceNr) {
             fail(
                     "The journal of " + persistenceId() + " rejected sequence number " + sequenceNr
-                            + "; later records would stand behind a hole: " + said(cause),
+                            + "; continuing would leave a gap: " + describe(cause),
                     cause);
         }
 
         /** An exception must not reach the supervisor: by default it would restart this actor in place. */
-        private void guarded(Runnable act) {
+        private void guarded(Runnable action) {
             try {
-                intact.run(act);
+                errorGuard.run(action);
             } catch (RuntimeException e) {
-                fail("The Store of " + persistenceId() + " cannot go on: " + said(e), e);
+                fail("The Store of " + persistenceId() + " failed: " + describe(e), e);
             }
         }
 

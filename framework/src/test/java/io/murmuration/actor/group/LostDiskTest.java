@@ -217,7 +217,7 @@ class LostDiskTest {
         Replica<Long> replica = start("misfit");
 
         Status status = await(replica, "stopped");
-        assertThat(status.why()).contains("continues at index 3", "stays down until this process is started again");
+        assertThat(status.why()).contains("continues at index 3", "stays down until the process restarts");
         assertThatThrownBy(() -> result(replica.ask(new Add(1), Duration.ofMinutes(1))))
                 .hasCauseInstanceOf(NotAppliedException.Closed.class)
                 .hasMessageContaining("continues at index 3");
@@ -237,7 +237,8 @@ class LostDiskTest {
 
         Replica<Long> replica = start("damaged");
 
-        assertThat(await(replica, "stopped").why()).contains("damaged in seg-1 at offset 77", "does not heal");
+        assertThat(await(replica, "stopped").why())
+                .contains("damaged in seg-1 at offset 77", "reading it again will not help");
         Awaitility.await()
                 .during(Duration.ofMillis(800))
                 .atMost(PATIENCE)

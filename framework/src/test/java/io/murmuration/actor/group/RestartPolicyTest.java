@@ -17,7 +17,7 @@ class RestartPolicyTest {
     @Test
     void aBrokenSafetyRuleStaysDown() {
         assertThat(RestartPolicy.staysDown(new InvariantViolation("entries are missing")))
-                .contains("contradicts itself", "until this process is started again");
+                .contains("contradicts itself", "until the process restarts");
     }
 
     @Test
@@ -26,7 +26,7 @@ class RestartPolicyTest {
         diverged.setAccessible(true); // made by the core alone
 
         assertThat(RestartPolicy.staysDown(diverged.newInstance("bank", 4_096L, "It has folded otherwise.")))
-                .contains("until this process is started again");
+                .contains("until the process restarts");
     }
 
     @Test
@@ -47,8 +47,8 @@ class RestartPolicyTest {
         Throwable unknownRecord = new NotSerializableException("No record of manifest x9.");
 
         assertThat(RestartPolicy.staysDown(new CompletionException(new IllegalStateException("reading", damage))))
-                .contains("cannot be understood", "does not heal");
-        assertThat(RestartPolicy.staysDown(unknownRecord)).contains("cannot be understood");
+                .contains("cannot be decoded", "reading it again will not help");
+        assertThat(RestartPolicy.staysDown(unknownRecord)).contains("cannot be decoded");
     }
 
     @Test

@@ -376,7 +376,7 @@ class StoreActorTest {
 
         assertThat(parent.expectMessageClass(StoreMessage.Failed.class).cause())
                 .isInstanceOf(InvariantViolation.class)
-                .hasMessageContaining("goes on at sequence number 3 after 1: records are missing");
+                .hasMessageContaining("continues at sequence number 3 after 1: records are missing");
         parent.expectMessage(new Gone());
     }
 
@@ -532,7 +532,7 @@ class StoreActorTest {
         store.tell(write(Owner.LOG, 2, entry(2)));
 
         assertThat(parent.expectMessageClass(StoreMessage.Failed.class).cause())
-                .hasMessageContaining("Write sequences of LOG only rise");
+                .hasMessageContaining("Write sequences of LOG must increase");
         parent.expectMessage(new Gone());
     }
 
