@@ -6,134 +6,137 @@ import io.murmuration.core.model.Members;
 import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What is said to a replica's Election. */
+/** The messages of a replica's Election. */
 public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRefs, StoreMessage.Written, Wire {
-    /** What is said on the same node only. */
+    /** Messages that never leave the node. */
     sealed interface Local extends ElectionMessage {}
 
     /**
-     * Log's answer to a {@link LogMessage.Fence}: from now on it acknowledges nothing below this term (F3).
+     * Log's reply to {@link LogMessage.Fence}: from now on it acknowledges nothing below this term (F3).
      *
      * @param term Log's fence
-     * @param attempt which fence was asked for
-     * @param last the end of Log in memory, durable or not
-     * @param members the members in force, with which a candidate counts its votes
-     * @param mayStand whether this node may stand for election
+     * @param attempt the attempt number of the request
+     * @param last the last entry in Log's memory, durable or not
+     * @param members the current configuration, against which a candidate counts its votes
+     * @param mayStand whether this node may campaign
      */
     record Fenced(long term, long attempt, EntryId last, Members members, boolean mayStand) implements Local {}
 
     /**
-     * Log was sent a message of a higher term, and holds it back until the fence has moved (F2).
+     * Log has received a message of a higher term, and holds it until the fence has moved (F2).
      *
      * @param term the higher term
      */
     record TermSeen(long term) implements Local {}
 
     /**
-     * Log was sent entries by the leader of its fence's term.
+     * Log has received entries from the leader of its fence's term.
      *
      * @param term that term
-     * @param leader who leads it
+     * @param leader the leader's name
      */
     record LeaderHeard(long term, String leader) implements Local {}
 
     /**
-     * Other members are in force in Log (appended, or rolled back by a truncation).
+     * Log's configuration has changed, through an append or a truncation.
      *
-     * @param members the members in force
-     * @param index the index of the entry that set them
-     * @param mayStand whether this node may stand for election
+     * @param members the current configuration
+     * @param index the index of its entry
+     * @param mayStand whether this node may campaign
      */
     record MembersChanged(Members members, long index, boolean mayStand) implements Local {}
 
     /**
-     * Log no longer leads this term, for a reason of its own.
+     * Log has stopped leading without being asked to, because this node's removal is committed.
      *
      * @param term the term that it led
      */
     record SteppedDown(long term) implements Local {}
 
     /**
-     * A read waits: confirm with a round that starts from now on that this node still leads, then tell the asker.
+     * Asks Election to confirm that this node still leads, and then to notify the Gateway whose reads are waiting. Only
+     * a heartbeat round that starts after this message counts.
      *
-     * @param asker the node of the Gateway that asked
-     * @param life that Gateway's life
-     * @param id that Gateway's number for the reads
-     * @param index Log's commit index, which the asker must apply before it reads
-     * @param term the term that Log led when it took that index
+     * @param asker the Gateway's node
+     * @param life the Gateway's instance id
+     * @param id the Gateway's id for these reads
+     * @param index Log's commit index, which that node must apply before it reads
+     * @param term the term that Log led when it recorded the index
      */
     record ConfirmRead(String asker, UUID life, long id, long index, long term) implements Local {}
 
     /**
-     * Log's answer to a {@link LogMessage.Pulse}.
+     * Log's reply to {@link LogMessage.Pulse}.
      *
-     * @param last the end of the log
+     * @param last the last entry of the log
      * @param commit the commit index
      * @param durable the index up to which the log is on disk
-     * @param written the number of the last write that the Store has answered, whatever it was for
+     * @param written the sequence number of the last write of any kind that the Store has acknowledged
      */
     record LogPulse(EntryId last, long commit, long durable, long written) implements Local {}
 
     /**
-     * Log's part in handing leadership over.
+     * A step of a leadership transfer, from Log.
      *
-     * @param term the term that it leads
-     * @param step what it has to say
+     * @param term the term that Log leads
+     * @param step the step
      */
     record HandOver(long term, HandOverStep step) implements Local {}
 
-    /** This node is being stopped: hand leadership over if you lead, and stand no more. */
+    /** The replica is shutting down: transfer leadership if it leads, and stop campaigning. */
     record Retire() implements Local {}
 
     /**
-     * Machine's answer to a {@link MachineMessage.Pulse}.
+     * Machine's reply to {@link MachineMessage.Pulse}.
      *
-     * @param applied the index up to which it has applied
+     * @param applied the last applied index
      */
     record MachinePulse(long applied) implements Local {}
 
     /**
-     * A heartbeat, or the answer to one, that came together with those of other groups; what it is answered goes so
-     * too.
+     * A heartbeat or heartbeat reply that arrived in a batch with those of other groups. A reply to it is batched too.
      *
      * @param wire the message
      */
     record Together(Wire wire) implements Local {}
 
     /**
-     * A node that this group relied on while it dozed has fallen silent.
+     * A node that this quiescent group relies on has fallen silent.
      *
-     * @param node its name
-     * @param since when it was last heard, by {@link System#nanoTime}
+     * @param node the node's name
+     * @param since the time of the last contact ({@link System#nanoTime})
      */
     record Silent(String node, long since) implements Local {}
 
     /**
-     * The process of a node is gone: its connection was closed, and no other one is taken there. Said again and again
-     * for T while that is so.
+     * A node's process has exited: its connection was closed and a reconnect is refused. Repeated for T while that
+     * holds.
      *
-     * @param node its name
+     * @param node the node's name
      */
     record Gone(String node) implements Local, GatewayMessage {}
 
-    /** The time that the core asked to be woken at has come. */
+    /** The core's timer has fired. */
     record Wake() implements Local {}
 
-    /** All that was in the mailbox when the core asked for it has been seen (a late timer lets it drain once). */
+    /**
+     * The messages that were waiting when the core asked for this one have been handled. The core asks once after a
+     * late timer.
+     */
     record Drained() implements Local {}
 
     /**
-     * How does it look from here?
+     * Requests Election's part of the status.
      *
-     * @param replyTo who wants to know
+     * @param replyTo receives a {@link StatusPart.OfElection}
      */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}
 
     /**
-     * The members' settings differ, or no longer do.
+     * Suspends lease reads while the members' settings differ, or resumes them.
      *
      * @param term the term that this node leads
-     * @param suspended whether no lease may be used
+     * @param suspended whether leases must not be used
      */
     record SuspendLease(long term, boolean suspended) implements Local {}
 }

@@ -20,97 +20,100 @@ public interface GatewayMessage {
     record Wake() implements GatewayMessage {}
 
     /**
-     * Election says who leads, as far as this node knows.
+     * From Election: the leader, as far as this node knows.
      *
      * @param term the term
-     * @param leader the node that leads it, or null if none is known
+     * @param leader the leader's name, or null if none is known
      */
     record LeaderIs(long term, @Nullable String leader) implements GatewayMessage {}
 
     /**
-     * The replica's trio runs (again): reads go to this Machine from now on. Nothing is sent to other nodes before the
-     * first of these, since only a founded group has an id.
+     * The replica has started or restarted, and reads go to its Machine from now on. A Gateway sends nothing to other
+     * nodes until it has the group's id, from this message or from {@link GroupIs}.
      *
      * @param group the group's id
-     * @param refs the actors of the replica
-     * @param activity what its Machine spends its time on
+     * @param refs the replica's actors
+     * @param activity what its Machine spends time on
      */
     record ReplicaUp(UUID group, ReplicaRefs refs, MachineActivity activity) implements GatewayMessage {}
 
     /**
-     * The replica does not run: reads on this node wait for its return until their deadline. Commands go on.
+     * The replica is not running. Reads on this node wait for it until their deadline; commands continue.
      *
-     * @param role what the replica is doing instead, as {@link Status#role} says it: {@code recovering},
-     *     {@code founding}, {@code waiting} or {@code stopped}
-     * @param why what happened, as a sentence
+     * @param role the value for {@link Status#role}, such as {@code recovering}, {@code founding}, {@code waiting} or
+     *     {@code stopped}
+     * @param why the reason, as a sentence
      */
     record ReplicaDown(String role, String why) implements GatewayMessage {}
 
     /**
-     * The group is known although this node has no part in it: commands go to its other nodes.
+     * The group's id is known although this node is not a member. Commands go to the other nodes.
      *
      * @param group the group's id
      */
     record GroupIs(UUID group) implements GatewayMessage {}
 
     /**
-     * The group has these members: one of them leads.
+     * The members among which the Gateway looks for the leader.
      *
-     * @param members the members in force as far as this node knows
+     * @param members the current configuration, as far as this node knows
      */
     record MembersAre(Members members) implements GatewayMessage {}
 
     /**
-     * The group is being stopped on this node: everything open fails honestly, and so does what comes later.
+     * The group is closed on this node: all pending and later requests fail.
      *
-     * @param why what is being stopped, as a sentence
-     * @param ends whether the Gateway ends too. To stop it instead would overtake this, and who waits would not hear
-     *     why. If not, it stays to say so
+     * @param why the reason, as a sentence
+     * @param ends whether the Gateway also stops, instead of staying to refuse later requests. Stopping it from outside
+     *     would overtake this message, and waiting callers would not get the reason
      */
     record Close(String why, boolean ends) implements GatewayMessage {}
 
     /**
-     * Callers have asked.
+     * Requests are waiting.
      *
-     * @param inbox what waits in it
+     * @param inbox holds the requests
      */
     record Mail(RequestInbox inbox) implements GatewayMessage {}
 
-    /** What callers want, as it waits in an {@link RequestInbox}. */
+    /** A caller's request, which waits in a {@link RequestInbox}. */
     sealed interface Asked {
-        /** {@return when the caller asked ({@code System.nanoTime})} */
+        /** {@return the time of the call ({@code System.nanoTime})} */
         long askedAt();
 
         /** {@return when the caller stops waiting, on the same clock} */
         long deadline();
 
-        /** {@return what the caller holds the other end of} */
+        /** {@return the result that the caller waits for} */
         PendingResult outcome();
     }
 
     /**
-     * Carry out a command.
+     * A command.
      *
-     * @param command the command
-     * @param askedAt when the caller asked ({@code System.nanoTime})
+     * @param command the encoded command
+     * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
      * @param outcome completed with the decoded reply
      */
     record Ask(Encoded command, long askedAt, long deadline, PendingResult outcome) implements Asked {}
 
     /**
-     * Read the state.
+     * A read of this node's state.
      *
-     * @param query given the state and the index that it is at; runs on the Machine's thread
-     * @param local whether whatever this node has applied is good enough
-     * @param askedAt when the caller asked ({@code System.nanoTime})
+     * @param query receives the state and its index; runs on the Machine's thread
+     * @param local whether the read may return stale data
+     * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
-     * @param outcome completed with what the query returns
+     * @param outcome completed with the function's result
      */
     record Read(
             BiFunction<Object, Long, Object> query, boolean local, long askedAt, long deadline, PendingResult outcome)
             implements Asked {
-        /** On the Machine's thread. Whatever the caller's function does wrong is told to the caller alone. */
+        /**
+         * Runs the read, on the Machine's thread. If the function throws, only its caller fails, except that an
+         * {@link OutOfMemoryError} is also rethrown.
+         */
         public void carryOut(Object state, long applied, CompletionDispatcher completions) {
             if (outcome.isSettled()) {
                 return;
@@ -128,40 +131,40 @@ public interface GatewayMessage {
     }
 
     /**
-     * Have another node answer a query.
+     * A query for another node to answer.
      *
-     * @param query the query
-     * @param askedAt when the caller asked ({@code System.nanoTime})
+     * @param query the encoded query
+     * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
      * @param outcome completed with the decoded reply
      */
     record Query(Encoded query, long askedAt, long deadline, PendingResult outcome) implements Asked {}
 
     /**
-     * Who is to be asked, on a node without a replica: the members of the group, as one of them told.
+     * The nodes to which a Gateway without a replica sends requests: the members, as reported by one of them.
      *
      * @param nodes their names
      */
     record AskThese(List<String> nodes) implements GatewayMessage {}
 
     /**
-     * An operator orders something of the group.
+     * An admin request.
      *
-     * @param order what is to be
-     * @param askedAt when the operator asked ({@code System.nanoTime})
-     * @param deadline when the operator stops waiting, on the same clock
-     * @param outcome completed with the members in force
+     * @param order the requested change
+     * @param askedAt the time of the call ({@code System.nanoTime})
+     * @param deadline when the caller stops waiting, on the same clock
+     * @param outcome completed with the resulting configuration
      */
     record Orders(Order order, long askedAt, long deadline, PendingResult outcome) implements Asked {}
 
     /** Take a snapshot of this node's state. */
     record RequestSnapshot() implements GatewayMessage {}
 
-    /** Throw this node's state away and take another member's. */
+    /** Discard this node's state and fetch another member's. */
     record Reseed() implements GatewayMessage {}
 
     /**
-     * How does this node see the group?
+     * Requests the status of the group on this node.
      *
      * @param parts completed within two seconds
      */

@@ -5,35 +5,35 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import org.jspecify.annotations.Nullable;
 
-/** What is said to a GroupActor: by its Store, by other nodes ({@link Wire}), by its NodeActor and by itself. */
+/** The messages of a group actor, from the replica's actors, other nodes ({@link Wire}), the node actor and itself. */
 public interface GroupMessage {
-    /** Stop in order: answer what is open, settle the writes in flight, then end. */
+    /** Shut down gracefully: answer the pending requests, complete the writes in flight, then stop. */
     record Stop() implements GroupMessage {}
 
-    /** Throw the state of this replica away and take another member's. */
+    /** Discard this replica's state and fetch another member's. */
     record Reseed() implements GroupMessage {}
 
-    /** Half an election timeout has passed: repeat the questions that other nodes have not answered. */
+    /** Half an election timeout has passed: repeat the requests that other nodes have not answered. */
     record Tick() implements GroupMessage {}
 
     /**
-     * The Log, which leads, wants to know the incarnation of a node: answered with {@link LogMessage.Met}.
+     * The leader's Log needs a node's incarnation. Answered with {@link LogMessage.Met}.
      *
      * @param node the node's name
      */
     record Identify(String node) implements GroupMessage {}
 
     /**
-     * The Log, which leads, has made a node a learner: it is to know.
+     * The leader's Log has added a learner, which must be notified.
      *
-     * @param peer the node in this life of its disk
+     * @param peer the learner and its incarnation
      */
     record Invite(Peer peer) implements GroupMessage {}
 
     /**
-     * Other members are in force in the Log.
+     * Log's configuration has changed.
      *
-     * @param members the members
+     * @param members the current configuration
      */
     record MembersAre(Members members) implements GroupMessage {}
 
@@ -47,19 +47,19 @@ public interface GroupMessage {
     /** The replica must stop and read its journal again. */
     record Restart(String why) implements GroupMessage {}
 
-    /** The pause after a failure is over. */
+    /** The backoff after a failure has elapsed. */
     record BackoffEnded() implements GroupMessage {}
 
-    /** Leadership was handed over, or need not or cannot be: go on with the stop. */
+    /** The leadership transfer is complete, unnecessary or impossible, so the shutdown can continue. */
     record Relieved() implements GroupMessage {}
 
-    /** The stop of the old replica takes too long. */
+    /** The replica's actors have not stopped in time. */
     record StillStopping() implements GroupMessage {}
 
-    /** The Log has handed its commit index to the Store. */
+    /** Log has passed its commit index to the Store. */
     record CommitNoted() implements GroupMessage {}
 
-    /** A graceful stop has waited long enough for Election and Log. */
+    /** A graceful shutdown has timed out waiting for Election and Log. */
     record ShutdownTimeout() implements GroupMessage {}
 
     /**

@@ -2,13 +2,13 @@ package io.murmuration.actor;
 
 import io.murmuration.GroupChange;
 
-/** Someone who watches who leads and who belongs to the group. Told from the Gateway's thread. */
+/** A subscriber to the group's leader and members. Called on the Gateway's thread. */
 public interface GroupSubscriber extends Subscriber {
     /**
-     * Answers its question.
+     * Delivers the reply to {@link WatchMessage.AskGroup}.
      *
-     * @param version rises with each change
-     * @param change what the Gateway knows
+     * @param version increases with each change
+     * @param change the leader and members that the Gateway knows
      */
     void told(long version, GroupChange change);
 }

@@ -8,122 +8,122 @@ import java.util.List;
 import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What is said to a replica's Log. */
+/** The messages of a replica's Log. */
 public sealed interface LogMessage
         permits LogMessage.Local, ReplicaRefs, SnapshotsMessage.ToLog, StoreMessage.Written, Wire {
-    /** What is said on the same node only. */
+    /** Messages that never leave the node. */
     sealed interface Local extends LogMessage {}
 
     /**
-     * Acknowledge nothing below this term any more, and answer {@link ElectionMessage.Fenced} (F1, F3). The ballot of
-     * this term is durable. A term that equals the fence only asks for the position anew.
+     * Stop acknowledging anything below this term, and reply with {@link ElectionMessage.Fenced} (F1, F3). The term and
+     * vote are already durable. A term that equals the fence only requests the log's position again.
      *
      * @param term the term
-     * @param attempt the Election's count of fences it asked for, to be repeated in the answer
+     * @param attempt Election's count of fence requests, repeated in the reply
      */
     record Fence(long term, long attempt) implements Local {}
 
     /**
-     * Election has won this term. Obeyed only if it is the fence.
+     * Election has won this term. Ignored unless the term equals the fence.
      *
      * @param term the term to lead
      */
     record Lead(long term) implements Local {}
 
     /**
-     * Election has heard who leads a term, so that proposals can be refused with a hint.
+     * Election has learned a term's leader, so Log can refuse proposals with a hint.
      *
      * @param term the term
-     * @param leader who leads it
+     * @param leader the leader's name
      */
     record Follow(long term, String leader) implements Local {}
 
     /**
-     * Stop leading this term (a majority no longer answers). The fence stays.
+     * Stop leading this term, for example because a majority no longer answers. The fence stays.
      *
-     * @param term the term that was led
+     * @param term the term that this node led
      */
     record Resign(long term) implements Local {}
 
     /**
-     * Whether the group dozes: no follower needs to be reminded of anything then.
+     * The group has become quiescent or active. While it is quiescent, followers need no reminders.
      *
-     * @param dozes false when it is awake again
+     * @param dozes whether the group is quiescent
      */
     record Doze(boolean dozes) implements Local {}
 
     /**
-     * Machine has started, and this is how far its state reaches. Log feeds it from the next index on.
+     * Machine has started. Log sends it the entries after this index.
      *
-     * @param index the index of the state it started from
+     * @param index the index of the state that it started from
      */
     record MachineReady(long index) implements Local {}
 
     /**
-     * Machine has applied up to here: more may be sent.
+     * Machine has applied the entries up to this index, so Log may send more.
      *
      * @param index the last applied index
      */
     record Applied(long index) implements Local {}
 
     /**
-     * Election's part in handing leadership over.
+     * A step of a leadership transfer, from Election.
      *
      * @param term the term that this node leads
-     * @param step what it has to say
+     * @param step the step
      */
     record HandOver(long term, HandOverStep step) implements Local {}
 
-    /** Are you alive? Answered with {@link ElectionMessage.LogPulse}. */
+    /** A health probe. Answered with {@link ElectionMessage.LogPulse}. */
     record Pulse() implements Local {}
 
-    /** The mailbox has been drained since the first waiting proposal came: send the batch. */
+    /** From Log to itself, after the messages that were waiting when a batch began: send the batch. */
     record Flush() implements Local {}
 
     /**
-     * A node has said who it is in this life of its disk, which is durable there.
+     * A node has reported its incarnation, which is durable there.
      *
-     * @param peer the node
+     * @param peer the node and its incarnation
      */
     record Met(Peer peer) implements Local {}
 
     /**
-     * A node has said that it belongs to another group of this name.
+     * A node has reported that it belongs to another group of the same name.
      *
-     * @param node its name
-     * @param group the other group
+     * @param node the node's name
+     * @param group the other group's id
      */
     record Strays(String node, UUID group) implements Local {}
 
-    /** The time that the core asked to be woken at has come. */
+    /** The core's timer has fired. */
     record Wake() implements Local {}
 
     /**
-     * How does it look from here?
+     * Requests Log's part of the status.
      *
-     * @param replyTo who wants to know
+     * @param replyTo receives a {@link StatusPart.OfLog}
      */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}
 
     /**
-     * A node that is not known as a member has spoken, and is to be told the members if this Log leads.
+     * A node that is not a known member has sent a message. If this Log leads, it replies with the configuration.
      *
      * @param peer that node
      */
     record Describe(Peer peer) implements Local {}
 
     /**
-     * A leader of this group does not count this node as a member.
+     * A leader of this group does not list this node as a member.
      *
      * @param from the leader
-     * @param message what it has committed
+     * @param message what the leader has committed
      */
     record Described(Peer from, FoundingRpc.Leads message) implements Local {}
 
     /**
-     * What to report of nodes that belong to another group of this name.
+     * The status notices about nodes that belong to another group of the same name.
      *
-     * @param notices all current ones
+     * @param notices all current notices
      */
     record OtherGroups(List<Notice> notices) implements Local {}
 

@@ -10,12 +10,11 @@ import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * What a replica's Machine has spent its time on, so that the Gateway can say why a read missed its deadline. A Machine
- * that runs slow application code answers no message, so this is shared memory. Thread-safe.
+ * Records what a replica's Machine spends its time on, so that the Gateway can explain why a read missed its deadline.
+ * This is shared memory, because a Machine that runs slow application code answers no message. Thread-safe.
  */
-@SuppressWarnings("EnumOrdinal")
-public // an array of primitives, since it is updated for each message
-final class MachineActivity {
+@SuppressWarnings("EnumOrdinal") // The totals are an array of primitives, because every message updates them.
+public final class MachineActivity {
     /** What the Machine is doing. */
     public enum Kind {
         /** Waiting for a message, or for a thread to handle one. */
@@ -66,7 +65,7 @@ final class MachineActivity {
         this.since = clock.getAsLong();
     }
 
-    /** {@return the activity that ends as the Machine turns to this one} */
+    /** Starts an activity, and returns the previous one. */
     public synchronized Kind begin(Kind next) {
         Kind ended = kind;
         if (next != ended) {
@@ -78,14 +77,14 @@ final class MachineActivity {
         return ended;
     }
 
-    /** The Machine has handled a message, and waits for the next one in this state. */
+    /** Records that the Machine has handled a message, and waits for the next one in the given state. */
     public synchronized void waits(Kind state, long appliedIndex, long receivedIndex) {
         begin(state);
         applied = appliedIndex;
         received = Math.max(received, Math.max(appliedIndex, receivedIndex));
     }
 
-    /** {@return for how long the Machine has been at this activity without a break; 0 if it is at another one} */
+    /** {@return how long this activity has lasted without a break, or 0 if it is not the current one} */
     public synchronized long ongoingNanos(Kind asked) {
         return kind == asked ? clock.getAsLong() - since : 0;
     }
@@ -98,11 +97,11 @@ final class MachineActivity {
     }
 
     /**
-     * Records what a Machine's actor does. Reads are recorded by the Gateway's reader, since they also run as part of
-     * the message that applies their index.
+     * Wraps a Machine's actor to record its activity. The Gateway's reader records reads, because they can also run
+     * within the message that applies their index.
      *
-     * @param actor the behavior of the actor
-     * @param core the Machine that it owns; only read on its thread
+     * @param actor the actor's behavior
+     * @param core the actor's Machine, which is read only on the actor's thread
      */
     public Behavior<MachineMessage> of(Behavior<MachineMessage> actor, Machine<?> core) {
         return Behaviors.intercept(() -> new Recorder(core), actor);

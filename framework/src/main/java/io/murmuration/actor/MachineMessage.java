@@ -7,16 +7,16 @@ import io.murmuration.core.model.Entry;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What is said to a replica's Machine. */
+/** The messages of a replica's Machine. */
 public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs, SnapshotsMessage.ToMachine, Wire {
-    /** What is said on the same node only. */
+    /** Messages that never leave the node. */
     sealed interface Local extends MachineMessage {}
 
     /**
-     * These entries are committed. Each index comes once, without a gap.
+     * Committed entries. Each index arrives once, without gaps.
      *
-     * @param entries at least one
-     * @param answering whether this node led when they were committed, so that this Machine answers the askers
+     * @param entries at least one entry
+     * @param answering whether this node led when they were committed, so that this Machine replies to the clients
      */
     record Committed(List<Entry> entries, boolean answering) implements Local {
         public Committed {
@@ -24,58 +24,58 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
         }
     }
 
-    /** Are you alive? Answered with {@link ElectionMessage.MachinePulse}. */
+    /** A health probe. Answered with {@link ElectionMessage.MachinePulse}. */
     record Pulse() implements Local {}
 
     /**
-     * Log has made a snapshot its base, or a Machine without a state gets one. Answered with
+     * Replaces the state, because Log has installed a snapshot or the Machine had no state. Answered with
      * {@link LogMessage.MachineReady}.
      *
-     * @param image what to become
+     * @param image the decoded snapshot
      */
     record Restore(Image<?> image) implements Local {}
 
-    /** Fold the next slice of what is committed (sent by Machine to itself, so that it answers a pulse in between). */
+    /** From Machine to itself: fold the next slice of committed entries. Health probes are answered between slices. */
     record Slice() implements Local {}
 
     /**
-     * Read when {@code index} is applied.
+     * Runs a read once {@code index} is applied.
      *
-     * @param index the least index that must be applied; 0 for a read of whatever is there
-     * @param reader given the state as it then is; completes the asker's stage itself
+     * @param index the lowest index that must be applied, or 0 to read the current state
+     * @param reader receives the state, and completes the caller's result itself
      */
     record Read(long index, Reader reader) implements Local {}
 
     /**
-     * A watcher asks.
+     * A watcher's request.
      *
-     * @param question what; the answer goes to its watcher
+     * @param question the request, which names the watcher that gets the reply
      */
     record Watch(Question question) implements Local {}
 
     /**
-     * A watcher has gone.
+     * Removes a watcher.
      *
-     * @param watcher who
+     * @param watcher the watcher
      */
     record Unwatch(Watcher watcher) implements Local {}
 
-    /** Reads a state; a failure of the user's function is the reader's own business and never the Machine's. */
+    /** Reads a state. The reader handles a failure of the application's function, which never fails the Machine. */
     @FunctionalInterface
     interface Reader {
         /**
-         * Reads.
+         * Reads the state.
          *
          * @param state the immutable state
-         * @param applied the index that it is at
+         * @param applied the index of the state
          */
         void read(Object state, long applied);
     }
 
     /**
-     * How does it look from here?
+     * Requests Machine's part of the status.
      *
-     * @param replyTo who wants to know
+     * @param replyTo receives a {@link StatusPart.OfMachine}
      */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}
 }

@@ -3,16 +3,16 @@ package io.murmuration.actor;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The actors of one replica. The first message that Store, Log, Machine and Election receive from their GroupActor, in
- * this order; whatever comes to the last three before it is dropped, as a message may be lost at any time.
+ * The actors of one replica. The group actor sends this to Store, Snapshots, Log, Machine and Election, in that order.
+ * The last three drop any message that arrives earlier, which the protocol tolerates like any lost message.
  *
  * @param election the replica's Election
  * @param log its Log
  * @param machine its Machine
  * @param store its Store
  * @param snapshots its Snapshots
- * @param gateway the Gateway of this group on this node, which outlives the other four
- * @param group the GroupActor
+ * @param gateway the group's Gateway on this node, which outlives the five above
+ * @param group the group actor
  */
 public record ReplicaRefs(
         ActorRef<ElectionMessage> election,

@@ -9,67 +9,68 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * What callers have asked and their Gateway has not read yet. Thread-safe. A Gateway is told once that something waits,
- * however much comes before it looks: so what callers ask at one time costs it one message.
+ * Queues callers' requests until their Gateway reads them. The Gateway is notified once, however many requests arrive
+ * before it reads, so concurrent requests cost it one message. Thread-safe.
  */
 public final class RequestInbox {
-    /** So many are read at a time, so that other actors of the Gateway's thread need not wait for long. */
+    /** The most requests per {@link #read}, so that other actors on the Gateway's thread do not wait long. */
     static final int READ_MAX = 256;
 
-    /** What a request takes beside what is encoded of it. */
-    static final long ASKED_BYTES = 256;
+    /** The estimated size of a request without its encoded payload. */
+    static final long OVERHEAD_BYTES = 256;
 
     private final ActorRef<GatewayMessage> gateway;
     private final GatewayMessage.Mail mail = new GatewayMessage.Mail(this);
     private final Queue<Asked> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean told = new AtomicBoolean();
+    private final AtomicBoolean notified = new AtomicBoolean();
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
 
     /**
-     * Nothing waits yet.
+     * Creates an empty inbox.
      *
-     * @param gateway who is told
-     * @param bytesMax nothing more is taken once more than this waits
+     * @param gateway notified when requests are waiting
+     * @param bytesMax the size above which further requests are refused
      */
     public RequestInbox(ActorRef<GatewayMessage> gateway, long bytesMax) {
         this.gateway = gateway;
         this.bytesMax = bytesMax;
     }
 
-    /** {@return whether it is taken: too much may wait, where callers ask more quickly than their Gateway reads} */
+    /** Adds a request, or returns false if the inbox is full because callers are faster than the Gateway. */
     public boolean offer(Asked asked) {
         if (bytes.get() > bytesMax) {
             return false;
         }
         bytes.addAndGet(size(asked));
         waiting.add(asked);
-        tell();
+        notifyGateway();
         return true;
     }
 
     private static long size(Asked asked) {
         if (asked instanceof GatewayMessage.Ask ask) {
-            return ASKED_BYTES + ask.command().size();
+            return OVERHEAD_BYTES + ask.command().size();
         }
-        return ASKED_BYTES
+        return OVERHEAD_BYTES
                 + (asked instanceof GatewayMessage.Query query ? query.query().size() : 0);
     }
 
-    private void tell() {
-        // Most find that it has been told: a look costs less than the attempt to be the first.
-        if (!told.get() && told.compareAndSet(false, true)) {
+    private void notifyGateway() {
+        // The flag is usually set, and a read is cheaper than a compare-and-set.
+        if (!notified.get() && notified.compareAndSet(false, true)) {
             gateway.tell(mail);
         }
     }
 
     /**
-     * On the Gateway's thread, which has been told. What a reader fails at stays here, for {@link #empty}.
+     * Reads waiting requests, on the Gateway's thread after a notification. If the reader throws, that request stays in
+     * the inbox for {@link #empty}.
      *
-     * @param reader given each in turn, in the order in which each caller asked
+     * @param reader receives the requests, in the order in which each caller submitted them
      */
     public void read(Consumer<Asked> reader) {
-        told.set(false);
+        notified.set(false);
         int read = 0;
         long size = 0;
         for (Asked next = waiting.peek(); next != null && read < READ_MAX; next = waiting.peek()) {
@@ -80,14 +81,14 @@ public final class RequestInbox {
         }
         bytes.addAndGet(-size);
         if (!waiting.isEmpty()) {
-            tell();
+            notifyGateway();
         }
     }
 
     /**
-     * The Gateway reads no more. On any thread.
+     * Removes all requests after the Gateway has stopped reading. May be called on any thread.
      *
-     * @param unread given each that it has not read
+     * @param unread receives each removed request
      */
     public void empty(Consumer<Asked> unread) {
         for (Asked next = waiting.poll(); next != null; next = waiting.poll()) {

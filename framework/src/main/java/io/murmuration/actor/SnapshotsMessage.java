@@ -9,31 +9,32 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What is said to a replica's Snapshots, and what it says on its own node. */
+/** The messages of a replica's Snapshots, and those that it sends to the replica's other actors. */
 public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, ReplicaRefs, Wire {
-    /** What is said on the same node only. */
+    /** Messages that never leave the node. */
     sealed interface Local extends SnapshotsMessage {}
 
     /**
-     * Read and decode the newest snapshot that the store has; one that is damaged is passed over for an older one. Said
-     * once, before {@link ReplicaRefs}.
+     * Load and decode the newest stored snapshot, falling back to older ones if it is corrupt. Sent once, before
+     * {@link ReplicaRefs}.
      *
      * @param replyTo receives one {@link Stored}
      */
     record LoadNewest(ActorRef<? super Stored> replyTo) implements Local {}
 
     /**
-     * What this node holds is not to be trusted: begin as if there were none, and delete all others once another node's
-     * is installed; until then they stay. Said instead of {@link LoadNewest}.
+     * Ignore the stored snapshots, for a reseed. They are deleted only after another node's snapshot is installed. Sent
+     * instead of {@link LoadNewest}.
      *
-     * @param replyTo receives {@link None}, and {@link Replaced} when the state is another node's
+     * @param replyTo receives {@link None}, and {@link Replaced} after the installation
      */
     record Distrust(ActorRef<GroupMessage> replyTo) implements Local {}
 
     /**
-     * The Machine has no state: ask the others for one, until Log has installed a snapshot that reaches so far.
+     * The Machine has no state: request snapshots from the other members until Log has installed one that reaches this
+     * index.
      *
-     * @param index the least index that the snapshot must include
+     * @param index the lowest index that the snapshot must include
      * @param others the other members
      */
     record Seed(long index, List<Peer> others) implements Local {
@@ -48,78 +49,78 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
     }
 
     /**
-     * The members in force, said by Log when they change and with the first fence.
+     * From Log, with the first fence and after each configuration change.
      *
-     * @param members all of them
+     * @param members the current configuration
      */
     record MembersAre(Members members) implements Local {}
 
     /**
      * The Machine has taken a snapshot. Answered with {@link TakeEnded}; until then it takes no other.
      *
-     * @param image what the Machine is at {@code last}, wrapped in {@code SnapshotsMessage.Paused} if folding is paused
-     * @param last the last entry that is included
+     * @param image the Machine's image at {@code last}, wrapped in {@link Paused} if folding is paused
+     * @param last the last entry that it includes
      */
     record Take(Object image, EntryId last) implements Local {}
 
-    /** An image whose state is mutable, and is not folded into until {@link Resume}. */
+    /** An image of a mutable state. The Machine does not fold until {@link Resume}. */
     record Paused(Object image) {}
 
     /** The timer has fired. */
     record Wake() implements Local {}
 
-    /** Somebody on this node wants a snapshot. */
+    /** The application or Log has requested a snapshot. */
     record Requested() implements Local {}
 
     /**
-     * The leader has offered a snapshot to the Log.
+     * The leader has offered Log a snapshot, which this node should pull.
      *
-     * @param offer where it is held
+     * @param offer the snapshot and its holder
      */
     record Fetch(Held offer) implements Local {}
 
     /**
-     * The Log's record over the snapshot at this index is durable.
+     * Log's base record for the snapshot at this index is durable.
      *
      * @param index the new base of the log
      */
     record Covered(long index) implements Local {}
 
     /**
-     * The Log has taken over the snapshot of {@link Install}.
+     * Log has installed the snapshot of {@link Install}.
      *
-     * @param index its index
+     * @param index the snapshot's index
      */
     record Installed(long index) implements Local {}
 
     /**
-     * The Log has no use for the snapshot of {@link Install}: it is committed that far.
+     * Log does not need the snapshot of {@link Install}, because it has already committed that index.
      *
-     * @param index its index
+     * @param index the snapshot's index
      */
     record Unneeded(long index) implements Local {}
 
     /**
-     * Say how far the snapshots are that travel.
+     * Requests the snapshot part of the status, which includes the progress of transfers.
      *
      * @param replyTo receives a {@link StatusPart.OfSnapshots}
      */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}
 
-    /** What Snapshots says to the own Log. */
+    /** Messages from Snapshots to the Log of the same replica. */
     sealed interface ToLog extends LogMessage {}
 
     /**
-     * This snapshot is durable here: what it includes may be dropped, and it may be offered to followers.
+     * A snapshot is durable on this node. Log may drop the entries that it includes, and offer it to followers.
      *
-     * @param snapshot what is held
+     * @param snapshot the snapshot
      */
     record Compact(Held snapshot) implements ToLog {}
 
     /**
      * A snapshot of this node can no longer be read.
      *
-     * @param id which one
+     * @param id the snapshot's id
      */
     record Lost(SnapshotId id) implements ToLog, ToMachine {}
 
@@ -127,29 +128,29 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
      * A pulled snapshot is complete, checked, decoded and durable. Answered with {@link Installed} or {@link Unneeded}.
      *
      * @param last the last entry that it includes
-     * @param members the members in force there
-     * @param image for the Machine
+     * @param members the configuration at that entry
+     * @param image the decoded snapshot, for the Machine
      */
     record Install(EntryId last, Members members, Object image) implements ToLog {}
 
     /**
-     * A follower pulls a snapshot of this node: keep the log from there on for it.
+     * A follower is pulling a snapshot of this node, so Log must retain the entries after it.
      *
-     * @param follower who
-     * @param index the snapshot's last index
+     * @param follower the follower
+     * @param index the snapshot's index
      */
     record Pulled(Peer follower, long index) implements ToLog {}
 
-    /** What Snapshots says to the own Machine. */
+    /** Messages from Snapshots to the Machine of the same replica. */
     sealed interface ToMachine extends MachineMessage {}
 
-    /** Take a snapshot now, or after the one that is being taken. */
+    /** Take a snapshot now, or after the one in progress. */
     record TakeNow() implements ToMachine {}
 
     /**
      * The state is mutable: take the snapshot again, with folding paused.
      *
-     * @param index the index of the snapshot that was given up
+     * @param index the index of the abandoned snapshot
      */
     record NeedsPause(long index) implements ToMachine {}
 
@@ -161,43 +162,43 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
     record Resume(long index) implements ToMachine {}
 
     /**
-     * The snapshot has ended: the next may be taken.
+     * The snapshot has succeeded or failed, so the next one may be taken.
      *
-     * @param index its index
-     * @param ok whether this node holds one, durable, that reaches so far
+     * @param index the snapshot's index
+     * @param ok whether this node holds a durable snapshot that reaches this index
      */
     record TakeEnded(long index, boolean ok) implements ToMachine {}
 
-    /** The answer to {@link LoadNewest}. */
+    /** The reply to {@link LoadNewest}. */
     sealed interface Stored extends GroupMessage {}
 
     /**
-     * This is the newest one.
+     * The newest readable snapshot.
      *
-     * @param held which one
-     * @param members the members in force at its index
-     * @param image for the Machine
+     * @param held the snapshot
+     * @param members the configuration at its index
+     * @param image the decoded snapshot, for the Machine
      */
     record Newest(Held held, Members members, Object image) implements Stored {}
 
-    /** There is none, and there never was one that could not be read. */
+    /** There is no snapshot, not even an unreadable one. */
     record None() implements Stored {}
 
     /**
-     * There is at least one, and none can be read.
+     * No snapshot can be read, because all are corrupt or the store has failed.
      *
-     * @param why what is wrong, as a sentence
+     * @param why the reason, as a sentence
      */
     record Unreadable(String why) implements Stored {}
 
-    /** Another node's snapshot is installed in place of what was distrusted. */
+    /** Another node's snapshot has replaced those that {@link Distrust} set aside. */
     record Replaced() implements GroupMessage {}
 
     /**
-     * Snapshots can no longer do its work and stops. Its last word to its GroupActor.
+     * Snapshots has failed and is stopping. This is its last message to the group actor.
      *
-     * @param why what happened, as a sentence
-     * @param cause what was thrown
+     * @param why the reason, as a sentence
+     * @param cause the exception
      */
     record Failed(String why, Throwable cause) implements GroupMessage {}
 }

@@ -9,34 +9,34 @@ import java.util.List;
 /** One actor's part of a replica's {@link io.murmuration.Status}. */
 public sealed interface StatusPart {
     /**
-     * What Election knows.
+     * Election's part.
      *
-     * @param view as its core sees it
+     * @param view the core's view
      */
     record OfElection(View view) implements StatusPart {}
 
     /**
-     * What Log knows.
+     * Log's part.
      *
-     * @param view as its core sees it
-     * @param otherGroups the nodes that belong to another group of this name
+     * @param view the core's view
+     * @param otherGroups the nodes that belong to another group of the same name
      */
     record OfLog(LogView view, List<Notice> otherGroups) implements StatusPart {}
 
     /**
-     * What Machine knows.
+     * Machine's part.
      *
      * @param applied the last applied index
-     * @param sessions how many sessions are open
-     * @param hasState false while it waits for the state of another member
-     * @param paused whether folding waits for a snapshot of a mutable state
+     * @param sessions the number of open sessions
+     * @param hasState false while it waits for another member's state
+     * @param paused whether folding is paused for a snapshot of a mutable state
      */
     record OfMachine(long applied, int sessions, boolean hasState, boolean paused) implements StatusPart {}
 
     /**
-     * What Snapshots knows.
+     * The part of Snapshots.
      *
-     * @param view as its core sees it
+     * @param view the core's view
      */
     record OfSnapshots(SnapshotsView view) implements StatusPart {}
 }

@@ -4,59 +4,59 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
 import java.util.List;
 
-/** What is said to a replica's Store. */
+/** The messages of a replica's Store, and its replies. */
 public sealed interface StoreMessage permits ReplicaRefs, StoreMessage.Write, StoreMessage.Finish {
-    /** Whose records they are; sequences are counted per owner. */
+    /** The actor that submits a write. Each owner has its own sequence numbers. */
     enum Owner {
-        /** The GroupActor, while it founds. */
+        /** The group actor: records of bootstrap, recovery and halts. */
         GROUP,
-        /** The Election: ballots. */
+        /** Election: the term and vote. */
         ELECTION,
-        /** The Log: entries. */
+        /** Log: entries and base records. */
         LOG
     }
 
     /**
-     * Make these records durable, in this order, after all that was handed over before.
+     * Makes records durable, in order and after all earlier writes.
      *
-     * @param owner who wants to know
-     * @param sequence the owner's count of writes, ascending
-     * @param records at least one; written all or none
+     * @param owner receives {@link Written}
+     * @param sequence the owner's sequence number, which must increase
+     * @param records at least one record; all are written or none
      */
     record Write(Owner owner, long sequence, List<StoreRecord> records) implements StoreMessage {
         public Write {
             if (records.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "A write has at least one record; nobody would answer an empty one.");
+                        "A write needs at least one record; an empty write is never acknowledged.");
             }
             records = List.copyOf(records);
         }
     }
 
     /**
-     * The journal has been read to its end. The Store's first word to its GroupActor.
+     * The journal has been replayed. This is the Store's first message to the group actor.
      *
-     * @param recovered what the journal says
+     * @param recovered the journal's content
      */
     record Loaded(Recovered recovered) implements GroupMessage {}
 
     /**
-     * The Store can no longer do its work and stops. Its last word to its GroupActor: no write that is not yet answered
-     * ever will be, and what is in the journal is known only to who reads it anew.
+     * The Store has failed and is stopping. This is its last message to the group actor. Pending writes are never
+     * acknowledged, and only a new replay shows what the journal holds.
      *
-     * @param why what happened, as a sentence
-     * @param cause what the journal, or the replay, threw
+     * @param why the reason, as a sentence
+     * @param cause the exception from the journal or the replay
      */
     record Failed(String why, Throwable cause) implements GroupMessage {}
 
-    /** Take no further write; stop once all that was handed over is settled. The GroupActor watches for the stop. */
+    /** Accept no more writes, and stop once those in flight have completed. The group actor watches for the stop. */
     record Finish() implements StoreMessage {}
 
     /**
-     * The write and all before it are durable. The Store's answer to its owner.
+     * From the Store to a write's owner: this write and all earlier ones are durable.
      *
-     * @param owner who asked
-     * @param sequence which write
+     * @param owner the write's owner
+     * @param sequence the write's sequence number
      */
     record Written(Owner owner, long sequence) implements ElectionMessage, LogMessage, GroupMessage {}
 }

@@ -1,11 +1,11 @@
 package io.murmuration.actor;
 
-/** One run of a stream that watches. Told from any thread. */
+/** One materialization of a watch stream. May be called on any thread. */
 public interface Subscriber {
     /**
-     * Nothing will come any more.
+     * Signals that the group is closed on this node, so nothing more will be delivered.
      *
-     * @param why what is being stopped, as a sentence
+     * @param why the reason, as a sentence
      */
     void closed(String why);
 }

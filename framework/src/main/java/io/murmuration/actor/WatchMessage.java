@@ -3,42 +3,42 @@ package io.murmuration.actor;
 import io.murmuration.core.apply.Question;
 import io.murmuration.core.model.Members;
 
-/** What streams that watch say to a Gateway, and what Log says for them. */
+/** The messages that watch streams send to a Gateway, and Log's updates for those streams. */
 public sealed interface WatchMessage extends GatewayMessage {
     /**
-     * A stream runs. Said first.
+     * A stream has started. This is its first message.
      *
      * @param subscriber the stream
      */
     record Join(Subscriber subscriber) implements WatchMessage {}
 
     /**
-     * A stream has ended. Said last.
+     * A stream has ended. This is its last message.
      *
      * @param subscriber the stream
      */
     record Leave(Subscriber subscriber) implements WatchMessage {}
 
     /**
-     * A stream wants something of the Machine. Its earlier questions are settled.
+     * A stream's request to the Machine. It supersedes the stream's earlier requests.
      *
      * @param subscriber the stream
-     * @param question what it wants
+     * @param question the request
      */
     record Ask(Subscriber subscriber, Question question) implements WatchMessage {}
 
     /**
-     * A stream wants to know of the group.
+     * A stream's request for the group's leader and members.
      *
      * @param subscriber the stream
-     * @param seen the version that it knows; 0 if none
+     * @param seen the last version that it received, or 0 if none
      */
     record AskGroup(GroupSubscriber subscriber, long seen) implements WatchMessage {}
 
     /**
-     * Log says who belongs to the group, as far as this node knows.
+     * From Log: the group's members, as far as this node knows.
      *
-     * @param members the members in force
+     * @param members the current configuration
      */
     record MembersAre(Members members) implements WatchMessage {}
 }
