@@ -61,7 +61,7 @@ class DamagedJournalIT {
                             status -> status.role().equals("stopped"));
 
             assertThat(down.why())
-                    .contains(segment.toString(), "at offset ", "stays down until this process is started again");
+                    .contains(segment.toString(), "at offset ", "stays down until the process restarts");
             assertThatThrownBy(() -> result(replica.ask(new Tally.Add("after"))))
                     .hasCauseInstanceOf(NotAppliedException.Closed.class)
                     .hasMessageContaining(segment.toString());

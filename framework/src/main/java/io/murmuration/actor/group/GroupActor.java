@@ -312,7 +312,7 @@ public final class GroupActor implements ReplicaActors.Supervisor {
         /** Without its gateway a replica would vote and lead but serve no caller, so the whole group fails. */
         private void terminated(Terminated child) {
             if (child.getRef().path().equals(gateway.path())) {
-                throw new IllegalStateException("The Gateway of " + name + " has ended"
+                throw new IllegalStateException("The Gateway of " + name + " has stopped unexpectedly"
                         + (child instanceof ChildFailed failed ? " (" + failed.cause() + ")" : "")
                         + "; the group stops on this node. Restart this node.");
             }

@@ -1,4 +1,6 @@
 package io.murmuration.actor.replica;
+import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
 
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.GatewayMessage;
@@ -20,15 +22,18 @@ import org.slf4j.Logger;
 
 /** Connects the driver of one actor to the replica's other actors, the network and Pekko's timers. */
 final class ActorHost implements ReplicaHost {
+    /** Not the actor's logger, which sets Pekko's MDC on every access. */
+    private static final Logger MESSAGES = LoggerFactory.getLogger(ActorHost.class);
+
     private final ReplicaId replica;
     private final OutboundRoutes routes;
     private final ReplicaRefs refs;
-    private final Logger log;
+    private final Supplier<Logger> log;
     private final LongSupplier clock;
     private final Consumer<Duration> timer;
 
     /** {@code timer} replaces the actor's wake-up timer with one of the given delay. */
-    ActorHost(ReplicaContext context, ReplicaRefs refs, Logger log, LongSupplier clock, Consumer<Duration> timer) {
+    ActorHost(ReplicaContext context, ReplicaRefs refs, Supplier<Logger> log, LongSupplier clock, Consumer<Duration> timer) {
         this.replica = context.replica();
         this.routes = context.routes();
         this.refs = refs;
@@ -59,13 +64,12 @@ final class ActorHost implements ReplicaHost {
 
     @Override
     public Logger log() {
-        return log;
+        return log.get();
     }
 
     @Override
     public void accepted(Wire wire) {
-        if (log.isDebugEnabled()) {
-            log.debug(
+        if (MESSAGES.isDebugEnabled()) { MESSAGES.debug(
                     "[{}/{}] received from={} message={}",
                     replica.group(),
                     replica.self().node(),

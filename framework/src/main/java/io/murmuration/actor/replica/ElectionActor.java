@@ -1,4 +1,5 @@
 package io.murmuration.actor.replica;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.ElectionMessage;
@@ -24,19 +25,18 @@ import org.slf4j.LoggerFactory;
  * actor restarts the whole replica (F5).
  */
 public final class ElectionActor implements ElectionDriver.FailureDetector {
-    private static final Logger LOG = LoggerFactory.getLogger(ElectionActor.class);
-
     /** How long to wait after a pause of this process, so that the messages in its sockets and mailboxes arrive. */
     private static final Duration DRAIN_TIME = Duration.ofMillis(20);
 
     private final OutboundRoutes routes;
-    private final ActorRef<ElectionMessage> self;
+    private final ActorContext<ElectionMessage> actor;
     private final TimerScheduler<ElectionMessage> timers;
 
     private ElectionActor(
-            OutboundRoutes routes, ActorRef<ElectionMessage> self, TimerScheduler<ElectionMessage> timers) {
+            OutboundRoutes routes, ActorContext<ElectionMessage> actor, TimerScheduler<ElectionMessage> timers) {
         this.routes = routes;
-        this.self = self;
+        this.actor = actor;
+ actor.setLoggerName(ElectionActor.class);
         this.timers = timers;
     }
 
@@ -46,7 +46,7 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
 
     static Behavior<ElectionMessage> create(ReplicaContext context, LongSupplier clock, RandomGenerator random) {
         return Behaviors.receive((actor, message) -> message instanceof ReplicaRefs refs
-                ? Behaviors.withTimers(timers -> new ElectionActor(context.routes(), actor.getSelf(), timers)
+                ? Behaviors.withTimers(timers -> new ElectionActor(context.routes(), actor, timers)
                         .start(context, refs, clock, random))
                 : Behaviors.same());
     }
@@ -59,7 +59,7 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
         Election core =
                 new Election(context.self(), settings, context.recovered().ballot(), random);
         ActorHost host = new ActorHost(
-                context, refs, LOG, clock, delay -> timers.startSingleTimer(new ElectionMessage.Wake(), delay));
+                context, refs, actor::getLog, clock, delay -> timers.startSingleTimer(new ElectionMessage.Wake(), delay));
         ElectionDriver driver = new ElectionDriver(context.replica(), core, group.electionTimeout(), host, this);
         driver.start();
         return Behaviors.receiveMessage(message -> {
@@ -74,7 +74,7 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
 
     @Override
     public void watchProcesses(List<String> nodes) {
-        routes.near(self, nodes);
+        routes.near(actor.getSelf(), nodes);
     }
 
     @Override

@@ -20,8 +20,6 @@ import org.slf4j.LoggerFactory;
  * actor restarts the whole replica (F5).
  */
 public final class LogActor {
-    private static final Logger LOG = LoggerFactory.getLogger(LogActor.class);
-
     private LogActor() {}
 
     /**
@@ -52,18 +50,17 @@ public final class LogActor {
         }
         // Pekko keeps this behavior as long as the actor, so it must not hold entries that the core may drop.
         ReplicaContext lean = context.with(context.recovered().withoutEntries());
-        return Behaviors.withTimers(timers -> Behaviors.receive(LogMessage.class)
-                .onMessage(ReplicaRefs.class, refs -> {
+        return Behaviors.setup(actor -> Behaviors.withTimers(timers -> Behaviors.receive(LogMessage.class).onMessage(ReplicaRefs.class, refs -> {
+ actor.setLoggerName(LogActor.class);
                     ActorHost host = new ActorHost(
                             lean,
-                            refs,
-                            LOG,
+                            refs, actor::getLog,
                             System::nanoTime,
                             delay -> timers.startSingleTimer(new LogMessage.Wake(), delay));
                     return running(new LogDriver(lean.replica(), core, lean.memory(), host));
                 })
                 .onAnyMessage(early -> Behaviors.same())
-                .build());
+                .build()));
     }
 
     /** The drift in {@code lease-reads} may differ: only the leader's counts. */

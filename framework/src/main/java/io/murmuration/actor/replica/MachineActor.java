@@ -20,15 +20,13 @@ import org.slf4j.LoggerFactory;
 public final class MachineActor {
     public static final String DISPATCHER = "murmuration.machine-dispatcher";
 
-    private static final Logger LOG = LoggerFactory.getLogger(MachineActor.class);
-
     private MachineActor() {}
 
     /** Creates the state machine of a replica. The actor owns the core from then on. */
     public static Behavior<MachineMessage> create(ReplicaContext context, Machine<?> core) {
-        return Behaviors.receive(MachineMessage.class)
-                .onMessage(ReplicaRefs.class, refs -> {
-                    ActorHost host = new ActorHost(context, refs, LOG, System::nanoTime, delay -> {
+        return Behaviors.setup(actor -> Behaviors.receive(MachineMessage.class).onMessage(ReplicaRefs.class, refs -> {
+ actor.setLoggerName(MachineActor.class);
+                    ActorHost host = new ActorHost(context, refs, actor::getLog, System::nanoTime, delay -> {
                         throw new IllegalStateException("The state machine has no timer.");
                     });
                     MachineDriver driver = new MachineDriver(context.replica(), core, context.memory(), host);
@@ -36,7 +34,7 @@ public final class MachineActor {
                     return running(driver);
                 })
                 .onAnyMessage(early -> Behaviors.same())
-                .build();
+                .build());
     }
 
     private static Behavior<MachineMessage> running(MachineDriver driver) {

@@ -223,7 +223,7 @@ public final class SnapshotsActor {
                 ActorHost host = new ActorHost(
                         context,
                         refs,
-                        LOG,
+                        () -> LOG,
                         System::nanoTime,
                         delay -> timers().startSingleTimer(
                                         SnapshotsMessage.Wake.class, new SnapshotsMessage.Wake(), delay));

@@ -33,7 +33,8 @@ final class StateRequester {
                     + " reaches index " + index
                     + ". If this version of the application cannot read the local snapshot (see the earlier log"
                     + " messages), deploy one that can: nothing is lost. Only if the snapshot is missing or corrupt,"
-                    + " restore this node's data directory from a copy.");
+                    + " restore this node's data directory from a copy. That loses all later commands, and is"
+                    + " safe only if no group in that directory has other members.");
         }
     }
 

@@ -147,7 +147,7 @@ final class NodeActorTest {
                         "bank",
                         Duration.ofSeconds(60),
                         List.of(kit.createTestProbe("machine").ref())))
-                .matches("The replica of bank did not stop within 60 s: .* not ended: machine.*\\. Its journal .*");
+                .matches("The replica of bank did not stop within 60 s.* still running: machine.*\\. Its journal .*");
         assertThatThrownBy(() -> Murmuration.get(kit.system())
                         .stop("none")
                         .toCompletableFuture()
