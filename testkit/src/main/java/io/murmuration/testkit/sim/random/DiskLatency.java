@@ -6,7 +6,7 @@ import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.node.StalledActors;
 
-/** How long disks take for what they are asked for. Mutable. */
+/** Chooses how long simulated disk operations take, and whether an fsync fails. Not thread-safe. */
 public final class DiskLatency {
     private final FaultProfile profile;
     private final StalledActors stalled;
@@ -16,10 +16,10 @@ public final class DiskLatency {
     private long syncDelay;
 
     /**
-     * Disks of one world.
+     * Creates the latency model for one run.
      *
-     * @param random is drawn from for each sync
-     * @param slowness is drawn from only while a disk is steadily slow
+     * @param random used for every operation
+     * @param slowness used only while a disk is steadily slow
      */
     DiskLatency(FaultProfile profile, StalledActors stalled, int nodes, SimRandom random, SimRandom slowness) {
         this.profile = profile;
@@ -29,12 +29,12 @@ public final class DiskLatency {
         this.slowUntil = new long[nodes];
     }
 
-    /** From now on each sync takes one to two and a half election time-outs. */
+    /** Adds 1 to 2.5 election timeouts to each fsync of the node until the given time. */
     void slow(SimNode node, long until) {
         slowUntil[node.number()] = Math.max(slowUntil[node.number()], until);
     }
 
-    /** Every sync of the whole run takes this many nanoseconds longer. */
+    /** Adds this many nanoseconds to every fsync of the run. */
     public void delaySyncs(long nanos) {
         syncDelay = nanos;
     }
@@ -58,7 +58,7 @@ public final class DiskLatency {
         return !calm && random.chance(profile.failingSync);
     }
 
-    /** What a thread beside the disk's takes for a snapshot. */
+    /** Returns the duration of a snapshot operation on a background thread. */
     long aside(SimNode node, long now, boolean calm) {
         long lasting = profile.sync + random.around(10 * FaultProfile.MILLI);
         if (!calm && random.chance(profile.slowSync)) {

@@ -9,7 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Does to the world what the mix allows, one fault after the other. Mutable. */
+/** Injects the faults that the {@link FaultProfile} allows, at random intervals. Not thread-safe. */
 final class FaultInjector {
     private static final Set<Fault> EVENTS = EnumSet.of(
             Fault.CUT,
@@ -25,10 +25,10 @@ final class FaultInjector {
             Fault.CLOCK_DRIFT,
             Fault.CLOCK_JUMP);
 
-    /** A third of all cuts, pauses and absences then outlasts an election. */
+    /** With this mean, a third of all partitions, pauses and outages outlast an election. */
     private static final int LASTING_TIMEOUTS = 2;
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final FaultProfile profile;
     private final SimRandom random;
     private final NodeDownHints hints;
@@ -36,8 +36,8 @@ final class FaultInjector {
     private boolean calm;
     private long count;
 
-    FaultInjector(Simulation world, FaultProfile profile, SimRandom random, NodeDownHints hints) {
-        this.world = world;
+    FaultInjector(Simulation simulation, FaultProfile profile, SimRandom random, NodeDownHints hints) {
+        this.simulation = simulation;
         this.profile = profile;
         this.random = random;
         this.hints = hints;
@@ -60,51 +60,54 @@ final class FaultInjector {
         hints.calm();
     }
 
-    /** How many faults there were, without lost and late messages. */
+    /** Returns the number of faults injected, excluding lost and delayed messages. */
     long count() {
         return count + hints.count();
     }
 
-    /** Others may learn at once that a process has died. */
+    /** Lets other nodes receive hints that the node's process has died. */
     void died(SimNode node) {
         hints.died(node);
     }
 
     private void next() {
-        world.later(random.around(profile.interval), "", () -> {
+        simulation.later(random.around(profile.interval), "", () -> {
             if (!calm) {
-                if (!world.idlePeriods().now()) {
-                    strike(random.pick(events), victim());
+                if (!simulation.idlePeriods().now()) {
+                    inject(random.pick(events), victim());
                 }
                 next();
             }
         });
     }
 
-    /** At once, if anything may strike. */
+    /** Injects a fault immediately, if any is allowed. */
     void disturb() {
         if (!calm && !events.isEmpty()) {
-            strike(random.pick(events), victim());
+            inject(random.pick(events), victim());
         }
     }
 
-    /** Half of the time a leader: nothing tries a group as much as the loss of its leader. */
+    /** Picks a leader half of the time, because losing the leader stresses a group most. */
     private SimNode victim() {
-        List<SimNode> leaders = world.replicas().stream().filter(SimNode::leads).toList();
+        List<SimNode> leaders =
+                simulation.replicas().stream().filter(SimNode::leads).toList();
         boolean leader = random.nextBoolean() && !leaders.isEmpty();
-        return random.pick(leader ? leaders : world.replicas());
+        return random.pick(leader ? leaders : simulation.replicas());
     }
 
-    private void strike(Fault fault, SimNode node) {
+    private void inject(Fault fault, SimNode node) {
         long lasting = FaultProfile.MILLI + random.around(LASTING_TIMEOUTS * profile.timeout);
         count++;
         switch (fault) {
             case CUT -> cut(2 * lasting);
             case ONE_WAY -> oneWay(node, lasting);
-            case PAUSE -> world.pause(node, lasting / 2);
-            case CRASH -> world.kill(node, "SIGKILL", lasting);
+            case PAUSE -> simulation.pause(node, lasting / 2);
+            case CRASH -> simulation.kill(node, "SIGKILL", lasting);
             case POWER_FAILURE ->
-                world.nodes().forEach(each -> world.kill(each, "power failure", lasting / 2 + random.around(lasting)));
+                simulation
+                        .nodes()
+                        .forEach(each -> simulation.kill(each, "power failure", lasting / 2 + random.around(lasting)));
             case ACTOR_FAILURE -> failActor(node);
             case FULL_DISK -> fill(node, lasting);
             case DAMAGE -> {
@@ -124,32 +127,33 @@ final class FaultInjector {
             }
             case CLOCK_DRIFT -> drift(node, random.between(-profile.driftPpm, profile.driftPpm));
             case CLOCK_JUMP -> jump(node, random.between(-3_600_000, 3_600_000));
-            default -> throw new AssertionError(fault + " is no event.");
+            default -> throw new AssertionError(fault + " is not an event.");
         }
     }
 
-    /** Each node falls into one of two parts, which do not hear each other; or a leader is left with few or none. */
+    /** Partitions the nodes into two sides, either randomly or with a leader in a minority. */
     private void cut(long lasting) {
-        List<SimNode> leaders = world.replicas().stream().filter(SimNode::leads).toList();
+        List<SimNode> leaders =
+                simulation.replicas().stream().filter(SimNode::leads).toList();
         boolean few = random.nextBoolean() && !leaders.isEmpty();
         long sides = few ? withFew(random.pick(leaders)) : random.nextLong();
-        StringBuilder words = new StringBuilder("cut ");
-        for (SimNode one : world.nodes()) {
-            words.append((sides >> one.number() & 1) == 0 ? one.name() + " " : "");
+        StringBuilder text = new StringBuilder("cut ");
+        for (SimNode one : simulation.nodes()) {
+            text.append((sides >> one.number() & 1) == 0 ? one.name() + " " : "");
         }
-        world.trace(words.append("from the others").toString());
-        for (SimNode one : world.nodes()) {
-            for (SimNode other : world.nodes()) {
+        simulation.trace(text.append("off from the others").toString());
+        for (SimNode one : simulation.nodes()) {
+            for (SimNode other : simulation.nodes()) {
                 if ((sides >> one.number() & 1) != (sides >> other.number() & 1)) {
-                    world.network().cut(one.number(), other.number(), world.now() + lasting);
+                    simulation.network().cut(one.number(), other.number(), simulation.now() + lasting);
                 }
             }
         }
     }
 
-    /** A node with less than half of the group: who leads there goes on alone, while others elect another one. */
+    /** Returns a bit mask of the node and a few others. Its leader is cut off while the rest elect a new one. */
     private long withFew(SimNode node) {
-        int size = world.nodes().size();
+        int size = simulation.nodes().size();
         long few = 1L << node.number();
         for (int more = random.nextInt((size + 1) / 2); more > 0; more--) {
             few |= 1L << random.nextInt(size);
@@ -158,33 +162,34 @@ final class FaultInjector {
     }
 
     private void oneWay(SimNode node, long lasting) {
-        int other = random.nextInt(world.nodes().size());
+        int other = random.nextInt(simulation.nodes().size());
         if (other != node.number()) {
-            world.trace("cut " + world.nodes().get(other).name() + " from hearing " + node.name());
-            world.network().cut(node.number(), other, world.now() + lasting);
+            simulation.trace("cut the link from " + node.name() + " to "
+                    + simulation.nodes().get(other).name());
+            simulation.network().cut(node.number(), other, simulation.now() + lasting);
         }
     }
 
     private void failActor(SimNode node) {
         if (node.up() && node.election() != null) {
-            world.trace("an actor of " + node.label() + " fails");
+            simulation.trace("an actor of " + node.label() + " fails");
             node.stopReplica("An actor failed.");
         }
     }
 
     private void fill(SimNode node, long lasting) {
-        world.trace("the disk of " + node.name() + " is full for " + lasting / FaultProfile.MILLI + " ms");
+        simulation.trace("the disk of " + node.name() + " is full for " + lasting / FaultProfile.MILLI + " ms");
         full(node, true);
-        world.later(lasting, "the disk of " + node.name() + " has space again", () -> full(node, false));
+        simulation.later(lasting, "the disk of " + node.name() + " has space again", () -> full(node, false));
     }
 
     private static void full(SimNode node, boolean now) {
         node.host().nodes().forEach(each -> each.disk().full(now));
     }
 
-    /** A majority must keep its disks, and nobody loses one before the group is founded on all of them. */
+    /** Whether the node may lose its disk: every group must be bootstrapped on all nodes and keep a majority. */
     private boolean mayLose(SimNode node) {
-        for (RunningGroup group : world.groups()) {
+        for (RunningGroup group : simulation.groups()) {
             SimNode each = group.node(node.name());
             if (each.lost() || !group.checker().founded() || !group.operators().survives(each)) {
                 return false;
@@ -194,37 +199,37 @@ final class FaultInjector {
     }
 
     private void damage(SimNode node, long down) {
-        world.trace("a record of " + node.name() + " is damaged");
-        // The groups share a journal: none can read on behind what is damaged.
+        simulation.trace("a record of " + node.name() + " is corrupted");
+        // The groups share a journal, so none can read past the corrupt record.
         for (SimNode each : node.host().nodes()) {
             each.lose();
             each.disk().damage();
         }
-        world.kill(node, "its machine restarts", down);
+        simulation.kill(node, "its machine restarts", down);
     }
 
     private void damageSnapshot(SimNode node, long down) {
-        world.trace("the newest snapshot of " + node.label() + " is damaged");
+        simulation.trace("the newest snapshot of " + node.label() + " is corrupted");
         node.disk().damageSnapshot();
         if (random.nextBoolean()) {
-            world.kill(node, "its machine restarts", down);
+            simulation.kill(node, "its machine restarts", down);
         }
     }
 
     private void wipe(SimNode node, long down) {
-        world.kill(node, "its machine is replaced", down);
-        world.trace("the disk of " + node.name() + " is lost");
+        simulation.kill(node, "its machine is replaced", down);
+        simulation.trace("the disk of " + node.name() + " is lost");
         node.host().nodes().forEach(SimNode::lose);
         node.host().wipe();
     }
 
     private void drift(SimNode node, long ppm) {
-        world.trace("the clock of " + node.name() + " drifts by " + ppm + " ppm");
-        node.clock().drift(ppm, world.now());
+        simulation.trace("the clock of " + node.name() + " drifts by " + ppm + " ppm");
+        node.clock().drift(ppm, simulation.now());
     }
 
     private void jump(SimNode node, long millis) {
-        world.trace("the wall clock of " + node.name() + " jumps by " + millis + " ms");
+        simulation.trace("the wall clock of " + node.name() + " jumps by " + millis + " ms");
         node.clock().jump(millis);
     }
 }

@@ -8,43 +8,43 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How many groups a world has, what they are like, and what befalls one of them alone. Drawn aside, so that worlds of
- * one group are what they would be without it.
+ * Chooses how many groups a run has, their settings, and the faults that affect a single group. It uses its own random
+ * stream, so that it does not alter runs with one group.
  */
 public final class GroupProfile {
-    /** So many groups a world may be asked to have. */
+    /** The maximum number of groups in a run. */
     public static final int GROUPS_MAX = 8;
 
     private static final double SEVERAL = 0.25;
     private static final int DRAWN_MAX = 4;
-    /** The others may wait longer for their leaders. */
+    /** Multipliers of the election timeout for the additional groups. */
     private static final List<Integer> TIMEOUTS = List.of(1, 1, 2, 3);
 
     final int count;
-    /** How often what is said to one group reaches a neighbour too, as if two had one address. */
+    /** The probability that a message is also delivered to another group, as if both had the same address. */
     final double stray;
-    /** The mean time between two times that a group is stopped on a node, in election time-outs; 0 for never. */
+    /** The mean time between stops of a single group on a node, in election timeouts; 0 for never. */
     final long stops;
 
-    /** The mean time between two lulls, in which groups fall asleep, in election time-outs; 0 for never. */
-    final long lulls;
+    /** The mean time between idle periods, in which groups become quiescent, in election timeouts; 0 for never. */
+    final long idleInterval;
 
     /**
-     * Timers that are due in the same tick of a scheduler ring together, so heartbeats leave together. Often it is
-     * coarser than in production: what meets by its number there must meet with few groups here.
+     * The scheduler's tick. Timers that are due in the same tick fire together, so their heartbeats are batched. It is
+     * often coarser than in production, so that a few groups coincide as often as many do there.
      */
     final long tick;
 
     private final SimRandom random;
 
     /**
-     * What is drawn for one world.
+     * Chooses the values for one run.
      *
-     * @param wanted how many groups there are to be, or 0 for a number that is drawn
+     * @param wanted the number of groups, or 0 to choose it randomly
      * @param timeout T in nanoseconds
-     * @param kind whether nothing goes wrong in this world
+     * @param faultFree whether the run has no faults
      */
-    GroupProfile(int wanted, long timeout, boolean kind, SimRandom random) {
+    GroupProfile(int wanted, long timeout, boolean faultFree, SimRandom random) {
         this.random = random;
         boolean several = random.chance(SEVERAL);
         int drawn = random.nextInt(2, DRAWN_MAX + 1);
@@ -52,16 +52,16 @@ public final class GroupProfile {
         boolean stopped = random.chance(0.5);
         long between = random.between(2, 20);
         boolean coarse = random.chance(0.7);
-        boolean lulled = random.chance(0.7);
+        boolean hasIdlePeriods = random.chance(0.7);
         long apart = random.between(2, 12);
         this.count = wanted > 0 ? wanted : several ? drawn : 1;
-        this.stray = kind || count == 1 ? 0 : strays;
-        this.lulls = count == 1 || !lulled ? 0 : apart;
+        this.stray = faultFree || count == 1 ? 0 : strays;
+        this.idleInterval = count == 1 || !hasIdlePeriods ? 0 : apart;
         this.tick = count == 1 ? 1 : coarse ? timeout / 10 : FaultProfile.MILLI;
-        this.stops = kind || count == 1 || !stopped ? 0 : between;
+        this.stops = faultFree || count == 1 || !stopped ? 0 : between;
     }
 
-    /** A randomness of its own for what is beside the first group. */
+    /** Returns a new random stream that does not affect the first group. */
     SimRandom split() {
         return random.split();
     }
@@ -70,7 +70,7 @@ public final class GroupProfile {
         return String.valueOf((char) ('a' + place));
     }
 
-    /** Another group on the same nodes: it may begin on fewer of them, and have another election time-out. */
+    /** Creates another group on the same nodes. It may have fewer initial members and a longer election timeout. */
     SimGroup neighbour(int place, SimGroup first, FaultProfile profile) {
         int all = first.names().size();
         boolean fewer = profile.has(Fault.CHANGE_MEMBERS) || random.chance(0.3);
@@ -86,7 +86,7 @@ public final class GroupProfile {
                 first.laws());
     }
 
-    /** Fewer callers than the first group has, and no crowd: a world must not take much longer for its neighbours. */
+    /** Gives an additional group at most the first group's clients and no multiplier, to keep the run short. */
     RunningGroup.Crowd crowd(int callers) {
         return new RunningGroup.Crowd(1 + random.nextInt(callers), 1);
     }

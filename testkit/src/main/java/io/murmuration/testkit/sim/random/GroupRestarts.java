@@ -6,32 +6,32 @@ import io.murmuration.testkit.sim.node.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Stops single groups on single nodes in order, and starts them again in the same process later. Mutable. */
+/** Gracefully stops one group on one node at a time, and restarts it later in the same process. Not thread-safe. */
 final class GroupRestarts {
-    private final Simulation world;
-    private final GroupProfile drawn;
+    private final Simulation simulation;
+    private final GroupProfile profile;
     private final SimRandom random;
     private final long timeout;
     private boolean calm;
     private long count;
 
-    GroupRestarts(Simulation world, GroupProfile drawn, SimRandom random) {
-        this.world = world;
-        this.drawn = drawn;
+    GroupRestarts(Simulation simulation, GroupProfile profile, SimRandom random) {
+        this.simulation = simulation;
+        this.profile = profile;
         this.random = random;
-        this.timeout = world.profile().timeout;
+        this.timeout = simulation.profile().timeout;
     }
 
     void begin() {
-        if (drawn.stops > 0) {
+        if (profile.stops > 0) {
             next();
         }
     }
 
-    /** What is stopped is started. */
+    /** Ends the faults and starts all stopped groups. */
     void calm() {
         calm = true;
-        world.replicas().forEach(SimNode::startGroup);
+        simulation.replicas().forEach(SimNode::startGroup);
     }
 
     long count() {
@@ -39,26 +39,26 @@ final class GroupRestarts {
     }
 
     private void next() {
-        world.later(random.around(drawn.stops * timeout), "", () -> {
+        simulation.later(random.around(profile.stops * timeout), "", () -> {
             if (!calm) {
-                if (!world.idlePeriods().now()) {
-                    strike();
+                if (!simulation.idlePeriods().now()) {
+                    stopGroup();
                 }
                 next();
             }
         });
     }
 
-    /** At once, where groups are stopped alone. */
+    /** Stops a group immediately, if the run has such stops. */
     void disturb() {
-        if (!calm && drawn.stops > 0) {
-            strike();
+        if (!calm && profile.stops > 0) {
+            stopGroup();
         }
     }
 
-    /** Half of the time a leader, as everywhere. */
-    private void strike() {
-        List<SimNode> running = new ArrayList<>(world.replicas());
+    /** Picks a leader half of the time. */
+    private void stopGroup() {
+        List<SimNode> running = new ArrayList<>(simulation.replicas());
         running.removeIf(node -> !node.up() || node.closed());
         List<SimNode> leaders = running.stream().filter(SimNode::leads).toList();
         boolean leader = random.nextBoolean() && !leaders.isEmpty();
@@ -68,12 +68,12 @@ final class GroupRestarts {
         }
         SimNode node = random.pick(leader ? leaders : running);
         count++;
-        world.trace(node.label() + " is stopped, and its neighbours are not");
-        world.later(node, ActorKind.CALLER, 0, " stops", () -> {
+        simulation.trace(node.label() + " is stopped, while the node's other groups keep running");
+        simulation.later(node, ActorKind.CALLER, 0, " stops", () -> {
             if (!calm) {
                 node.stopGroup();
             }
         });
-        world.later(node, ActorKind.CALLER, lasting, " starts again", node::startGroup);
+        simulation.later(node, ActorKind.CALLER, lasting, " starts again", node::startGroup);
     }
 }

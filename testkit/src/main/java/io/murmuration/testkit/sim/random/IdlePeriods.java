@@ -3,29 +3,30 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.testkit.sim.node.SimRandom;
 
 /**
- * Stretches in which nobody asks for anything and nothing strikes, so that groups fall asleep; and then what strikes
- * groups that doze. Only where there are several groups. Mutable.
+ * Schedules periods without requests or random faults, so that groups become quiescent, and then injects a fault while
+ * they are. Applies only to runs with several groups. Not thread-safe.
  */
 final class IdlePeriods {
     private static final int LEAST_TIMEOUTS = 5;
     private static final int MORE_TIMEOUTS = 8;
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final FaultInjector injector;
     private final GroupRestarts restarts;
     private final long every;
     private final long timeout;
     private final SimRandom random;
-    private boolean lull;
-    private boolean struck;
+    private boolean idle;
+    private boolean injected;
     private boolean calm;
 
-    IdlePeriods(Simulation world, FaultInjector injector, GroupProfile drawn, SimRandom stopping, SimRandom random) {
-        this.world = world;
+    IdlePeriods(
+            Simulation simulation, FaultInjector injector, GroupProfile profile, SimRandom stopping, SimRandom random) {
+        this.simulation = simulation;
         this.injector = injector;
-        this.restarts = new GroupRestarts(world, drawn, stopping);
-        this.every = drawn.lulls;
-        this.timeout = world.profile().timeout;
+        this.restarts = new GroupRestarts(simulation, profile, stopping);
+        this.every = profile.idleInterval;
+        this.timeout = simulation.profile().timeout;
         this.random = random;
     }
 
@@ -38,60 +39,60 @@ final class IdlePeriods {
 
     void calm() {
         calm = true;
-        lull = false;
+        idle = false;
         restarts.calm();
     }
 
-    /** Whether everybody holds back. */
+    /** Whether an idle period is in progress. */
     boolean now() {
-        return lull;
+        return idle;
     }
 
-    /** How many groups were stopped alone. */
+    /** Returns how often a single group was stopped. */
     long stopped() {
         return restarts.count();
     }
 
-    /** A leader says that its group dozes: in each lull one thing happens while somebody does. */
+    /** Called when a leader reports that its group is quiescent. Schedules at most one fault per idle period. */
     void dozes() {
-        if (lull && !struck) {
-            struck = true;
-            world.later(random.around(2 * timeout), "", () -> {
-                if (lull) {
-                    strike();
+        if (idle && !injected) {
+            injected = true;
+            simulation.later(random.around(2 * timeout), "", () -> {
+                if (idle) {
+                    inject();
                 }
             });
         }
     }
 
-    private void strike() {
+    private void inject() {
         int kind = random.nextInt(8);
         if (kind == 0) {
-            random.pick(world.groups()).operators().disturb();
+            random.pick(simulation.groups()).operators().disturb();
         } else if (kind == 1) {
             restarts.disturb();
         } else if (kind < 4) {
-            world.stalls().disturb();
+            simulation.stalls().disturb();
         } else {
             injector.disturb();
         }
     }
 
     private void next() {
-        world.later(random.around(every * timeout), "", () -> {
+        simulation.later(random.around(every * timeout), "", () -> {
             if (!calm) {
-                lull = true;
-                struck = false;
-                world.trace("everybody holds back");
-                world.later(LEAST_TIMEOUTS * timeout + random.around(MORE_TIMEOUTS * timeout), "", this::end);
+                idle = true;
+                injected = false;
+                simulation.trace("idle period begins");
+                simulation.later(LEAST_TIMEOUTS * timeout + random.around(MORE_TIMEOUTS * timeout), "", this::end);
             }
         });
     }
 
     private void end() {
         if (!calm) {
-            lull = false;
-            world.trace("everybody goes on");
+            idle = false;
+            simulation.trace("idle period ends");
             next();
         }
     }

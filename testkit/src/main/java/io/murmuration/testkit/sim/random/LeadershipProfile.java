@@ -12,15 +12,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tries leadership in one world, drawn behind all the rest: what stands still, who should lead, who is stopped in
- * order, and whether reads trust leases. Half of all worlds have nothing of it. In some there is one such fault and no
- * other of any kind, so that it can be said by when somebody else must lead.
+ * Chooses a run's leadership faults and settings: stalls, priorities, graceful shutdowns and lease reads. It uses its
+ * own random stream. Half of all runs have none of these. Some have one such fault and no other of any kind, so that
+ * the checker can set a deadline for a change of leader.
  */
 final class LeadershipProfile {
-    /** All that is drawn here. */
+    /** The faults that this class chooses from. */
     static final Set<Fault> KINDS = EnumSet.range(Fault.STALLED_DISK, Fault.RETIREMENT);
 
-    private static final Set<Fault> LONELY = EnumSet.of(
+    private static final Set<Fault> EXCLUSIVE = EnumSet.of(
             Fault.STALLED_DISK, Fault.HUNG_FOLD, Fault.HUNG_LOG, Fault.GREY_PATH, Fault.STEADY_DISK, Fault.RETIREMENT);
     private static final double SOME = 0.5;
     private static final double ALONE = 0.3;
@@ -29,20 +29,20 @@ final class LeadershipProfile {
     private static final int PRIORITY_MAX = 3;
     private static final double MILLION = 1e6;
 
-    /** What there is in this world. */
+    /** The faults chosen for this run. */
     final Set<Fault> faults = EnumSet.noneOf(Fault.class);
-    /** The only kind of fault of this world, besides leases; null if there may be others. */
+    /** The run's only kind of fault, apart from lease reads; null if there may be others. */
     final @Nullable Fault alone;
-    /** The mean time between two of these. */
+    /** The mean time between these faults. */
     final long interval;
 
     private final int[] priorities;
 
     LeadershipProfile(Set<Fault> allowed, int nodes, long timeout, SimRandom random) {
-        // Whoever names some of these, or nothing else, wants to see them.
+        // A caller that lists some of these faults, or only these, expects them to occur.
         boolean named = !allowed.containsAll(KINDS) || KINDS.containsAll(allowed);
         boolean some = random.chance(SOME) || named;
-        boolean lonely = random.chance(ALONE);
+        boolean exclusive = random.chance(ALONE);
         double drawnDensity = random.pick(DENSITIES);
         double density = named ? NAMED : drawnDensity;
         for (Fault kind : KINDS) {
@@ -51,9 +51,9 @@ final class LeadershipProfile {
                 faults.add(kind);
             }
         }
-        Set<Fault> candidates = EnumSet.copyOf(LONELY);
+        Set<Fault> candidates = EnumSet.copyOf(EXCLUSIVE);
         candidates.retainAll(faults);
-        alone = lonely && !candidates.isEmpty() ? candidates.iterator().next() : null;
+        alone = exclusive && !candidates.isEmpty() ? candidates.iterator().next() : null;
         if (alone != null) {
             faults.retainAll(EnumSet.of(alone, Fault.LEASE_READS));
         }
@@ -64,7 +64,7 @@ final class LeadershipProfile {
         }
     }
 
-    /** What of all the rest there may be in this world. */
+    /** Returns the other faults that this run may have. */
     Set<Fault> others(Set<Fault> allowed) {
         return alone == null ? allowed : EnumSet.noneOf(Fault.class);
     }
@@ -78,15 +78,14 @@ final class LeadershipProfile {
     }
 
     /**
-     * The settings of one node's Election.
+     * Returns the settings of a node's Election.
      *
-     * @param driftPpm by how much its clock may run too fast or too slow: the bound of leases is as narrow as that
-     *     allows
+     * @param driftPpm the maximum drift of its clock; the lease's drift bound is the tightest that covers it
      */
     ElectionSettings settings(SimNode node, Duration timeout, long driftPpm) {
         double drift = driftPpm / MILLION;
         int percent = Math.max(1, (int) Math.ceil(200 * drift / (1 + drift)));
-        // Only where there are several groups does somebody say when another node falls silent.
+        // Silent nodes are reported only in runs with several groups.
         return new ElectionSettings(
                 timeout,
                 priority(node),

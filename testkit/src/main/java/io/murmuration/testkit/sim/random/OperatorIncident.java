@@ -23,17 +23,18 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Mutable. What an operator does to a group that has recovered from all faults, while messages are lost and processes
- * crash again. It ends with the documented remedy, after which the group must be whole.
+ * Simulates an operator's restore, second bootstrap or deletion of a group that has recovered from all faults. Messages
+ * are lost and processes crash again meanwhile. The incident ends with the documented remedy, after which the group
+ * must be healthy. Not thread-safe.
  */
 final class OperatorIncident {
 
     private static final int VOTERS_MIN = 3;
-    private static final int PATIENCE_TIMEOUTS = 60;
+    private static final int WAIT_TIMEOUTS = 60;
     private static final double CRASH = 0.15;
     private static final double OFTEN = 0.7;
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final RunningGroup group;
     private final SimRandom random;
     private final long timeout;
@@ -41,11 +42,11 @@ final class OperatorIncident {
     private final ForkChecker checker;
     private final UUID original;
 
-    private OperatorIncident(Simulation world, SimRandom random, List<SimNode> voters, SimNode leader) {
-        this.world = world;
-        this.group = world.groups().get(0);
+    private OperatorIncident(Simulation simulation, SimRandom random, List<SimNode> voters, SimNode leader) {
+        this.simulation = simulation;
+        this.group = simulation.groups().get(0);
         this.random = random;
-        this.timeout = world.profile().timeout;
+        this.timeout = simulation.profile().timeout;
         this.voters = voters;
         this.original = Objects.requireNonNull(leader.groupId());
         this.checker =
@@ -53,16 +54,16 @@ final class OperatorIncident {
     }
 
     /** Does nothing unless the run has an incident, and the group at least three voters that all have their disks. */
-    static void run(Simulation world, SimRandom random) {
-        FaultProfile profile = world.profile();
+    static void run(Simulation simulation, SimRandom random) {
+        FaultProfile profile = simulation.profile();
         SimNode leader =
-                world.nodes().stream().filter(SimNode::leads).findFirst().orElse(null);
+                simulation.nodes().stream().filter(SimNode::leads).findFirst().orElse(null);
         ReplicatedLog log = leader == null ? null : leader.log();
         if (leader == null || log == null) {
             return;
         }
         Members members = log.members().inForce();
-        List<SimNode> voters = world.nodes().stream()
+        List<SimNode> voters = simulation.nodes().stream()
                 .filter(node -> !node.lost() && members.voters().contains(node.self()))
                 .collect(Collectors.toCollection(ArrayList::new));
         if (voters.size() < Math.max(VOTERS_MIN, members.everyone().count())
@@ -70,7 +71,7 @@ final class OperatorIncident {
             return;
         }
         Collections.shuffle(voters, new Random(random.nextLong()));
-        OperatorIncident incident = new OperatorIncident(world, random, voters, leader);
+        OperatorIncident incident = new OperatorIncident(simulation, random, voters, leader);
         if (profile.has(Fault.RESTORE_FROM_COPY)) {
             incident.restoreFromCopy();
         } else if (profile.has(Fault.WIPED_FOUNDER)) {
@@ -81,15 +82,15 @@ final class OperatorIncident {
     }
 
     private void begin(String what) {
-        world.trace("incident: " + what);
+        simulation.trace("incident: " + what);
         group.checkBy(checker);
-        world.nodes().stream().filter(node -> !voters.contains(node)).forEach(this::stop);
-        world.network().disturb();
+        simulation.nodes().stream().filter(node -> !voters.contains(node)).forEach(this::stop);
+        simulation.network().disturb();
     }
 
-    // ---- a restore
+    // ---- restore from a copy
 
-    /** With the nodes that were away, the restored one has a majority that lacks what the others have committed. */
+    /** The restored node and the nodes that were down can form a majority that lacks committed entries. */
     private void restoreFromCopy() {
         begin("a node is restored from a copy");
         SimNode restored = voters.get(0);
@@ -104,7 +105,7 @@ final class OperatorIncident {
         work();
         voters.stream().filter(node -> random.chance(OFTEN + 0.2)).forEach(this::stop);
         stop(restored);
-        world.trace(restored.name() + " is restored");
+        simulation.trace(restored.name() + " is restored");
         restored.disk().restore(copy);
         checker.wiped(restored);
         start(restored);
@@ -113,9 +114,9 @@ final class OperatorIncident {
         voters.forEach(this::start);
         work();
         settle();
-        // A leader neither feeds nor counts a node that has forgotten an acknowledgement, until the next term.
+        // Until the next term, a leader neither replicates to nor counts a node that lost acknowledged entries.
         restartAll();
-        await(() -> voters.stream().allMatch(this::isHalted) || isWhole(), "the members neither agree nor all halt");
+        await(() -> voters.stream().allMatch(this::isHalted) || isHealthy(), "the members neither agree nor all halt");
         if (isHalted(restored)) {
             restartAll();
             await(() -> voters.stream().allMatch(this::isHalted), "a restart lifts the halt");
@@ -128,7 +129,7 @@ final class OperatorIncident {
     private void keepHistoryOf(SimNode chosen) {
         boolean oneByOne = random.nextBoolean();
         String token = Objects.requireNonNull(chosen.halted()).token();
-        world.trace("the history of " + chosen.name() + " is kept");
+        simulation.trace("the history of " + chosen.name() + " is kept");
         stop(chosen);
         chosen.configure(new SimNode.Startup(chosen.startup().founders(), false, token));
         start(chosen);
@@ -137,7 +138,7 @@ final class OperatorIncident {
         for (SimNode node : voters) {
             if (node != chosen) {
                 wipe(node, names(voters), false);
-                // One at a time, the others are still halted while this one replays the log.
+                // When nodes are added one by one, the others are still halted while this one replays the log.
                 if (oneByOne) {
                     repeat(
                             new Order.AddMembers(List.of(node.name())),
@@ -147,10 +148,10 @@ final class OperatorIncident {
                 }
             }
         }
-        repeat(new Order.SetMembers(names(voters)), this::isWhole, "the group is not whole after the remedy");
+        repeat(new Order.SetMembers(names(voters)), this::isHealthy, "the group is not healthy after the remedy");
     }
 
-    // ---- a second bootstrap
+    // ---- second bootstrap
 
     private void wipeFounders() {
         begin("a minority bootstraps again");
@@ -158,7 +159,7 @@ final class OperatorIncident {
         List<SimNode> others = voters.subList(wiped.size(), voters.size());
         others.forEach(this::stop);
         wiped.forEach(this::stop);
-        world.goOnUntil(world.now() + 4 * timeout);
+        simulation.runUntil(simulation.now() + 4 * timeout);
         wiped.forEach(node -> wipe(node, names(wiped), true));
         work();
         work();
@@ -176,21 +177,21 @@ final class OperatorIncident {
                     () -> members().voters().contains(node.self()) && !members().joint(),
                     node.name() + " is not replaced");
         }
-        await(this::isWhole, "the group is not whole after the remedy");
+        await(this::isHealthy, "the group is not healthy after the remedy");
     }
 
-    /** A node that has heard of the original in time has not bootstrapped at all, and may have been let in. */
+    /** A node that learned of the original group in time has not bootstrapped, and may have been admitted. */
     private boolean isHarmless(SimNode node) {
         return isHalted(node) || node.groupId() == null || original.equals(node.groupId());
     }
 
-    // ---- a deletion
+    // ---- deletion
 
     private void deleteGroup() {
         begin("the group is deleted");
         voters.subList(0, random.nextInt(minority() + 1)).forEach(this::stop);
         order(new Order.DeleteGroup());
-        world.goOnUntil(world.now() + random.around(20 * world.profile().hop));
+        simulation.runUntil(simulation.now() + random.around(20 * simulation.profile().hop));
         voters.stream().filter(node -> random.chance(2 * CRASH)).forEach(this::stop);
         work();
         settle();
@@ -202,14 +203,14 @@ final class OperatorIncident {
 
     // ---- steps
 
-    /** Some commands, some time, and perhaps a crash. */
+    /** Submits some commands, advances time, and sometimes crashes a node. */
     private void work() {
         for (int round = random.nextInt(1, 8); round > 0; round--) {
             SimNode node = random.pick(voters);
             if (node.up() && node.serves()) {
                 group.clients().lastCommands(List.of(node));
             }
-            world.goOnUntil(world.now() + random.around(timeout));
+            simulation.runUntil(simulation.now() + random.around(timeout));
             if (node.up() && random.chance(CRASH)) {
                 stop(node);
                 start(node);
@@ -218,9 +219,9 @@ final class OperatorIncident {
     }
 
     private void settle() {
-        world.network().calm();
+        simulation.network().calm();
         voters.forEach(this::start);
-        world.goOnUntil(Math.max(world.now(), world.settled()) + 2 * timeout);
+        simulation.runUntil(Math.max(simulation.now(), simulation.settled()) + 2 * timeout);
     }
 
     private void restartAll() {
@@ -230,21 +231,21 @@ final class OperatorIncident {
 
     private void stop(SimNode node) {
         if (node.up()) {
-            world.trace(node.name() + " is killed");
+            simulation.trace(node.name() + " is killed");
             node.host().crash((int) random.between(0, node.host().unsynced()));
         }
     }
 
     private void start(SimNode node) {
         if (!node.up()) {
-            world.trace(node.name() + " starts");
+            simulation.trace(node.name() + " starts");
             node.host().start();
         }
     }
 
     private void wipe(SimNode node, List<String> founders, boolean mayFound) {
         stop(node);
-        world.trace("the disk of " + node.name() + " is emptied");
+        simulation.trace("the disk of " + node.name() + " is wiped");
         node.host().wipe();
         node.configure(new SimNode.Startup(founders, mayFound, ""));
         start(node);
@@ -259,7 +260,7 @@ final class OperatorIncident {
         }
     }
 
-    /** A crash may have lost the request, and another one may still be in flight. */
+    /** Retries the request, because a crash may have lost it or another one may still be in flight. */
     private void repeat(Order order, BooleanSupplier done, String otherwise) {
         for (int tries = 0; tries < 3 && !done.getAsBoolean(); tries++) {
             voters.forEach(this::start);
@@ -270,28 +271,28 @@ final class OperatorIncident {
     }
 
     private void await(BooleanSupplier holds, String otherwise) {
-        if (!holdsWithin(holds, PATIENCE_TIMEOUTS)) {
+        if (!holdsWithin(holds, WAIT_TIMEOUTS)) {
             throw Invariant.INCIDENT_FOUND.violatedBy(voters.stream()
-                    .map(node -> System.lineSeparator() + "  " + EventFormatter.of(node, world.now()))
+                    .map(node -> System.lineSeparator() + "  " + EventFormatter.of(node, simulation.now()))
                     .collect(Collectors.joining("", otherwise, "")));
         }
     }
 
     private boolean holdsWithin(BooleanSupplier holds, int timeouts) {
         for (int waited = 0; waited < timeouts && !holds.getAsBoolean(); waited++) {
-            world.goOnUntil(world.now() + timeout);
+            simulation.runUntil(simulation.now() + timeout);
         }
         return holds.getAsBoolean();
     }
 
-    // ---- what is seen
+    // ---- conditions
 
     private boolean isHalted(SimNode node) {
         return node.halted() != null;
     }
 
-    /** Whether all vote, and have applied the leader's whole log to the same state. */
-    private boolean isWhole() {
+    /** Whether all nodes are voters and have applied the leader's whole log, with the same resulting state. */
+    private boolean isHealthy() {
         SimNode leader = voters.stream().filter(SimNode::leads).findFirst().orElse(null);
         ReplicatedLog log = leader == null ? null : leader.log();
         Machine<?> expected = leader == null ? null : leader.machine();

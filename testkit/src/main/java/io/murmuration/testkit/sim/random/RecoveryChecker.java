@@ -19,144 +19,148 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** What must come about once there are no more faults: liveness, in a bounded time. */
+/** Checks liveness: after the faults end, every group must recover within a bounded time. */
 final class RecoveryChecker {
     private static final int TRIES_MAX = 12;
-    /** Level for 2 T, and at most one such hand-over in 10 T; the pause doubles with each that failed meanwhile. */
+    /**
+     * A priority transfer needs a target that has been caught up for 2 T, and happens at most once in 10 T. That
+     * interval doubles with each failed transfer.
+     */
     private static final int PREFERENCE_TIMEOUTS = 25;
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final RunningGroup group;
     private final long timeout;
-    /** For how long there were faults. */
+    /** How long the faults lasted, in nanoseconds. */
     private final long faults;
 
-    private RecoveryChecker(Simulation world, RunningGroup group, long faults) {
-        this.world = world;
+    private RecoveryChecker(Simulation simulation, RunningGroup group, long faults) {
+        this.simulation = simulation;
         this.group = group;
         this.timeout = group.group().electionTimeout().toNanos();
         this.faults = faults;
     }
 
-    /** The faults end, and each group must recover. */
-    static void demand(Simulation world) {
-        long faults = world.now();
-        world.calm();
-        world.goOnUntil(Math.max(world.now(), world.settled()));
-        for (RunningGroup group : world.groups()) {
+    /** Ends the faults and checks that each group recovers. */
+    static void demand(Simulation simulation) {
+        long faults = simulation.now();
+        simulation.calm();
+        simulation.runUntil(Math.max(simulation.now(), simulation.settled()));
+        for (RunningGroup group : simulation.groups()) {
             try {
-                new RecoveryChecker(world, group, faults).demand();
+                new RecoveryChecker(simulation, group, faults).demand();
             } catch (Violation violation) {
-                throw world.several() ? ViolationReports.inGroup(group.group().name(), violation) : violation;
+                throw simulation.several()
+                        ? ViolationReports.inGroup(group.group().name(), violation)
+                        : violation;
             }
         }
     }
 
     private void demand() {
         await(() -> group.nodes().stream().allMatch(SimNode::serves), "a group that was stopped does not start again");
-        await(() -> able().stream().anyMatch(SimNode::leads), "there is no leader");
-        await(() -> group.operators().open() == 0, "orders are still open");
-        await(() -> members().outgoing().isEmpty(), "a change of members is not finished");
-        if (world.profile().has(Fault.CHANGE_MEMBERS)) {
+        await(() -> healthy().stream().anyMatch(SimNode::leads), "there is no leader");
+        await(() -> group.operators().open() == 0, "admin requests are still in flight");
+        await(() -> members().outgoing().isEmpty(), "a membership change is not finished");
+        if (simulation.profile().has(Fault.CHANGE_MEMBERS)) {
             replaceLost();
         }
-        if (world.profile().has(Fault.UPGRADE)) {
-            // A member whose disk is lost never confirms, so it holds the level back until it is replaced.
+        if (simulation.profile().has(Fault.UPGRADE)) {
+            // A member with a lost disk never confirms, so it blocks activation until it is replaced.
             await(
                     () -> members().featureLevel() == FeatureLevel.LATEST
-                            || able().size() < members().everyone().count(),
+                            || healthy().size() < members().everyone().count(),
                     "the feature level is not activated");
-            group.group().codec().simulate(false, world.profile().has(Fault.MUTABLE_STATE));
+            group.group().codec().simulate(false, simulation.profile().has(Fault.MUTABLE_STATE));
         }
         group.clients().close();
-        await(() -> group.clients().open() == 0, "calls are still open");
+        await(() -> group.clients().open() == 0, "calls are still in flight");
         await(() -> group.nodes().stream().allMatch(SimNode::serves), "a replica that was stopped is not started");
         if (sessionsEnd()) {
-            // A command that was sent twice in a session that has ended is unknown. None may be refused.
+            // A command that was sent twice in an expired session has an unknown outcome. None may be refused.
             lastCalls(call -> call.command == null || call.status != SimCall.Status.FAILED);
         }
         lastCalls(call -> call.status == SimCall.Status.OK);
-        await(this::level, "not all replicas have applied the same");
+        await(this::caughtUp, "not all replicas have applied the same entries");
         equal();
         if (members().featureLevel() >= FeatureLevel.LINEAGE) {
-            await(this::removedNodesKnow, "a node that was removed does not say so");
+            await(this::removedNodesKnow, "a removed node does not report its removal");
         }
-        if (world.profile().has(Fault.PRIORITIES)) {
-            long patience = PREFERENCE_TIMEOUTS * timeout + 2 * faults;
-            for (long waited = 0; waited < patience && !preferredLeads(); waited += timeout) {
-                world.goOnUntil(world.now() + timeout);
+        if (simulation.profile().has(Fault.PRIORITIES)) {
+            long waitMax = PREFERENCE_TIMEOUTS * timeout + 2 * faults;
+            for (long waited = 0; waited < waitMax && !preferredLeads(); waited += timeout) {
+                simulation.runUntil(simulation.now() + timeout);
             }
-            require(preferredLeads(), "whoever should rather lead does not, " + patience / timeout + " T after all");
+            require(preferredLeads(), "no voter with the highest priority is leader after " + waitMax / timeout + " T");
         }
     }
 
-    /** A command and a read on each node, each of which must end as expected. */
+    /** Submits a command and a read on each member, and a command on each other node, and checks the outcomes. */
     private void lastCalls(Predicate<SimCall> expected) {
         List<SimCall> history = group.clients().history();
         int before = history.size();
-        group.clients().lastCalls(able());
-        group.clients().lastCommands(waiting());
-        await(() -> group.clients().open() == 0, "calls are still open");
+        group.clients().lastCalls(healthy());
+        group.clients().lastCommands(nonMembers());
+        await(() -> group.clients().open() == 0, "calls are still in flight");
         for (SimCall call : history.subList(before, history.size())) {
             require(
                     expected.test(call),
                     call + " on " + call.node + " ended " + call.status + " (" + call.answer
-                            + ") although nothing is wrong any more");
+                            + ") although all faults have ended");
         }
     }
 
     private boolean removedNodesKnow() {
-        return waiting().stream()
+        return nonMembers().stream()
                 .map(SimNode::log)
                 .allMatch(log -> log == null || log.members().whyOutside() != null);
     }
 
-    /** Whether nobody who votes and is well has a higher priority than who leads. */
+    /** Whether no healthy voter has a higher priority than the leader. */
     private boolean preferredLeads() {
         Members members = members();
-        int highest = able().stream()
+        int highest = healthy().stream()
                 .filter(node -> members.voters().contains(node.self()))
-                .mapToInt(world.leadership()::priority)
+                .mapToInt(simulation.leadership()::priority)
                 .max()
                 .orElse(0);
-        return able().stream()
-                .anyMatch(node -> node.leads() && world.leadership().priority(node) >= highest);
+        return healthy().stream()
+                .anyMatch(node -> node.leads() && simulation.leadership().priority(node) >= highest);
     }
 
     private boolean sessionsEnd() {
-        return world.profile().has(Fault.FEW_SESSIONS)
-                || world.limits().machine().sessions().idle().compareTo(Sessions.Bounds.DEFAULT.idle()) < 0;
+        return simulation.profile().has(Fault.FEW_SESSIONS)
+                || simulation.limits().machine().sessions().idle().compareTo(Sessions.Bounds.DEFAULT.idle()) < 0;
     }
 
     /**
-     * Every member that has lost its disk is replaced by the node that has taken its name. The leader may be at it by
-     * itself, or with what an operator had ordered: then it declines, and is asked again.
+     * Replaces every member that has lost its disk with the node that now has its name. The leader declines while it is
+     * busy with an automatic replacement or an earlier admin request, so the request is retried.
      */
     private void replaceLost() {
         group.nodes().stream().filter(SimNode::lost).forEach(this::replaceDisk);
-        world.goOnUntil(world.now() + 2 * timeout);
+        simulation.runUntil(simulation.now() + 2 * timeout);
         for (SimNode node : group.nodes()) {
             for (int tries = 1; lost(node); tries++) {
                 boolean votes =
                         members().voters().stream().anyMatch(peer -> peer.node().equals(node.name()));
                 Order order = votes ? new Order.ReplaceMember(node.name()) : new Order.AddMembers(List.of(node.name()));
-                group.operators().give(able().get(0), order, Simulation.RECOVERY - 2);
-                await(() -> group.operators().open() == 0, "an order is still open");
+                group.operators().give(healthy().get(0), order, Simulation.RECOVERY - 2);
+                await(() -> group.operators().open() == 0, "an admin request is still in flight");
                 SimCall ended = Objects.requireNonNull(group.operators().last());
                 require(
                         ended.status == SimCall.Status.OK || tries < TRIES_MAX,
-                        ended + " ended " + ended.status + " (" + ended.answer
-                                + ") although nothing is wrong any more");
-                world.goOnUntil(world.now() + 2 * timeout);
+                        ended + " ended " + ended.status + " (" + ended.answer + ") although all faults have ended");
+                simulation.runUntil(simulation.now() + 2 * timeout);
             }
         }
-        await(() -> members().outgoing().isEmpty(), "a change of members is not finished");
+        await(() -> members().outgoing().isEmpty(), "a membership change is not finished");
     }
 
-    /** A machine that lost its disk, or whose disk is damaged, gets an empty one. */
+    /** Gives the node an empty disk if its disk is corrupt. */
     private void replaceDisk(SimNode node) {
         if (node.disk().damaged()) {
-            world.kill(node, "its disk is replaced", FaultProfile.MILLI);
+            simulation.kill(node, "its disk is replaced", FaultProfile.MILLI);
             node.host().wipe();
         }
     }
@@ -165,7 +169,7 @@ final class RecoveryChecker {
         return members().everyone().anyMatch(peer -> peer.node().equals(node.name()) && !peer.equals(node.self()));
     }
 
-    /** The members as who leads sees them, or none. */
+    /** Returns the leader's configuration, or no members if there is no leader. */
     private Members members() {
         return group.nodes().stream()
                 .filter(SimNode::leads)
@@ -175,8 +179,8 @@ final class RecoveryChecker {
                 .orElse(Members.NONE);
     }
 
-    /** The members that have their disks: a wiped or damaged one waits until somebody replaces it. */
-    private List<SimNode> able() {
+    /** Returns the members that have their disks. A wiped or corrupt one waits until it is replaced. */
+    private List<SimNode> healthy() {
         Members members = members();
         return group.nodes().stream()
                 .filter(node -> !node.lost())
@@ -184,18 +188,18 @@ final class RecoveryChecker {
                 .toList();
     }
 
-    /** The nodes that are no members and know the group: commands on them go to the others. */
-    private List<SimNode> waiting() {
-        List<SimNode> able = able();
+    /** Returns the non-members whose disks are not corrupt. They forward commands to the members. */
+    private List<SimNode> nonMembers() {
+        List<SimNode> healthy = healthy();
         return group.nodes().stream()
-                .filter(node -> !able.contains(node) && !node.disk().damaged())
+                .filter(node -> !healthy.contains(node) && !node.disk().damaged())
                 .toList();
     }
 
-    /** Whether all have applied all that anyone has. */
-    private boolean level() {
-        long highest = able().stream().mapToLong(RecoveryChecker::last).max().orElse(0);
-        return able().stream().allMatch(node -> {
+    /** Whether every healthy member has applied the longest log. */
+    private boolean caughtUp() {
+        long highest = healthy().stream().mapToLong(RecoveryChecker::last).max().orElse(0);
+        return healthy().stream().allMatch(node -> {
             Machine<?> machine = node.machine();
             return machine != null && machine.applied().index() == highest;
         });
@@ -206,16 +210,16 @@ final class RecoveryChecker {
         return log == null ? 0 : log.last().index();
     }
 
-    /** State, log time and sessions are replicated: all of them must be the same. */
+    /** Checks that the state, log time, outcome hash and sessions are the same on all healthy members. */
     private void equal() {
         Machine<?> first = null;
-        for (SimNode node : able()) {
+        for (SimNode node : healthy()) {
             Machine<?> own = Objects.requireNonNull(node.machine());
             first = first == null ? own : first;
             group.group().codec().requireSnapshot(own.state());
             requireEqual(node, "state", own.state(), first.state());
             requireEqual(node, "time", own.time(), first.time());
-            requireEqual(node, "hash of outcomes", own.chain(), first.chain());
+            requireEqual(node, "outcome hash", own.chain(), first.chain());
             requireEqual(
                     node, "sessions", own.sessions().table(), first.sessions().table());
         }
@@ -225,14 +229,14 @@ final class RecoveryChecker {
         require(own.equals(other), "the " + what + " of " + node.name() + " differs: " + own + " instead of " + other);
     }
 
-    /** Goes on until it holds, at most {@link Simulation#RECOVERY} election time-outs. */
+    /** Runs until the condition holds, for at most {@link Simulation#RECOVERY} election timeouts. */
     private void await(BooleanSupplier holds, String otherwise) {
         for (int waited = 0; waited < 2 * Simulation.RECOVERY && !holds.getAsBoolean(); waited++) {
-            world.goOnUntil(world.now() + timeout / 2);
+            simulation.runUntil(simulation.now() + timeout / 2);
         }
         require(
                 holds.getAsBoolean(),
-                otherwise + " " + Simulation.RECOVERY + " election time-outs after the last fault");
+                otherwise + " " + Simulation.RECOVERY + " election timeouts after the last fault");
     }
 
     private void require(boolean holds, String otherwise) {
@@ -244,7 +248,7 @@ final class RecoveryChecker {
     private Violation violated(String what) {
         StringBuilder nodes = new StringBuilder(what);
         for (SimNode node : group.nodes()) {
-            nodes.append(System.lineSeparator()).append("  ").append(EventFormatter.of(node, world.now()));
+            nodes.append(System.lineSeparator()).append("  ").append(EventFormatter.of(node, simulation.now()));
         }
         return Invariant.LIVENESS.violatedBy(nodes.toString());
     }

@@ -8,29 +8,29 @@ import io.murmuration.testkit.sim.node.SimRandom;
 import java.util.Arrays;
 
 /**
- * Rolling upgrades and rollbacks, in runs with {@link Fault#UPGRADE}: each start of a process picks the feature level
- * that it allows. Mutable. Other runs keep one level, and their commands need none.
+ * Simulates rolling upgrades and rollbacks in runs with {@link Fault#UPGRADE}: each start of a process picks the
+ * feature level that it allows. Other runs keep one level, and their commands need none. Not thread-safe.
  */
 final class RollingUpgrades {
 
     private static final double UPGRADED = 0.7;
     private static final int RESTART_TIMEOUTS = 3;
 
-    private final Simulation world;
+    private final Simulation simulation;
     private final SimRandom random;
     private final boolean active;
-    /** By node: the level of its current process, and the life of the process that picked it. */
+    /** By node: the level of its current process, and the process instance that picked it. */
     private final int[] levels;
 
     private final long[] pickedBy;
     private boolean calm;
 
-    RollingUpgrades(Simulation world, int nodes, SimRandom random) {
-        this.world = world;
+    RollingUpgrades(Simulation simulation, int nodes, SimRandom random) {
+        this.simulation = simulation;
         this.random = random;
-        this.active = world.profile().has(Fault.UPGRADE);
+        this.active = simulation.profile().has(Fault.UPGRADE);
         this.levels = new int[nodes];
-        Arrays.fill(levels, world.profile().has(Fault.LATEST_LEVEL) ? FeatureLevel.LATEST : FeatureLevel.BASE);
+        Arrays.fill(levels, simulation.profile().has(Fault.LATEST_LEVEL) ? FeatureLevel.LATEST : FeatureLevel.BASE);
         this.pickedBy = new long[nodes];
         Arrays.fill(pickedBy, -1);
     }
@@ -54,19 +54,19 @@ final class RollingUpgrades {
     /** Stops the nodes that are not upgraded yet. The caller starts all that are down. */
     void calm() {
         calm = true;
-        for (SimNode node : world.nodes()) {
+        for (SimNode node : simulation.nodes()) {
             if (active && node.up() && levelOf(node) == FeatureLevel.BASE) {
-                world.kill(node, "it is upgraded", 0);
+                simulation.kill(node, "it is upgraded", 0);
             }
         }
     }
 
     private void restartLater() {
-        long timeout = world.profile().timeout;
-        world.later(random.around(RESTART_TIMEOUTS * timeout), "", () -> {
+        long timeout = simulation.profile().timeout;
+        simulation.later(random.around(RESTART_TIMEOUTS * timeout), "", () -> {
             if (!calm) {
-                world.kill(
-                        random.pick(world.nodes()),
+                simulation.kill(
+                        random.pick(simulation.nodes()),
                         "another build is deployed",
                         random.around(RESTART_TIMEOUTS * timeout));
                 restartLater();

@@ -20,52 +20,52 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One group of a simulated world: its replicas, those who ask it and change it, and who watches. Mutable. What its
- * replicas need they get from the world that they share with those of other groups.
+ * Holds one group of a simulation run: its replicas, clients, operators and checkers. It delegates its replicas'
+ * requests to the {@link Simulation}, which all groups share. Not thread-safe.
  */
 public final class RunningGroup implements Environment, LeadershipChecker.Subject {
-    private final Simulation world;
+    private final Simulation simulation;
     private final int place;
     private final SimGroup group;
     private final List<SimNode> nodes = new ArrayList<>();
     private final SimClients clients;
     private final SimOperators operators;
     private final LeadershipChecker leadership;
-    private final InvariantChecker watch;
+    private final InvariantChecker invariants;
     private SimObserver observer;
 
     /**
-     * A group without replicas.
+     * Creates a group without replicas.
      *
-     * @param place which of the groups it is
-     * @param asked how many callers there are, and by how many there are more in a crowd
+     * @param place the group's index in the run
+     * @param load the number of clients
      */
     RunningGroup(
-            Simulation world,
+            Simulation simulation,
             int place,
             SimGroup group,
-            Crowd asked,
+            Crowd load,
             Workload workload,
-            SimRandom asking,
-            SimRandom ordering) {
-        this.world = world;
+            SimRandom clientRandom,
+            SimRandom operatorRandom) {
+        this.simulation = simulation;
         this.place = place;
         this.group = group;
-        this.clients = new SimClients(this, asked.callers(), asked.times(), workload, asking);
-        this.operators = new SimOperators(this, world.profile(), ordering);
-        this.leadership =
-                new LeadershipChecker(this, world.several() ? null : world.leadership().alone, world.stalled());
+        this.clients = new SimClients(this, load.callers(), load.times(), workload, clientRandom);
+        this.operators = new SimOperators(this, simulation.profile(), operatorRandom);
+        this.leadership = new LeadershipChecker(
+                this, simulation.several() ? null : simulation.leadership().alone, simulation.stalled());
         QuiescenceChecker quiescence =
-                new QuiescenceChecker(world.profile(), group.names().size());
-        this.watch = new InvariantChecker(group, quiescence, clients, operators::ended, leadership);
-        this.observer = watch;
+                new QuiescenceChecker(simulation.profile(), group.names().size());
+        this.invariants = new InvariantChecker(group, quiescence, clients, operators::ended, leadership);
+        this.observer = invariants;
     }
 
-    /** So many callers, and so many times as many in a crowd. */
+    /** The requested number of clients, and the multiplier for runs with a heavy load. */
     record Crowd(int callers, int times) {}
 
-    /** The group has a replica on this machine. */
-    void settle(SimHost host, SimRandom random) {
+    /** Adds a replica of the group to the host. */
+    void addReplica(SimHost host, SimRandom random) {
         SimNode node = new SimNode(host, place, this, group, random);
         nodes.add(node);
         host.add(node);
@@ -76,87 +76,87 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
         operators.begin();
     }
 
-    /** No more faults. */
+    /** Ends the faults. */
     void calm() {
         operators.calm();
         leadership.calm();
     }
 
-    // ---- what its replicas need
+    // ---- for the replicas
 
     @Override
     public long now() {
-        return world.now();
+        return simulation.now();
     }
 
     @Override
     public void post(SimNode node, ActorKind from, ActorKind to, Object message) {
-        world.post(node, from, to, message);
+        simulation.post(node, from, to, message);
     }
 
     @Override
     public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
-        world.transmit(node, from, other, to, message);
+        simulation.transmit(node, from, other, to, message);
     }
 
     @Override
     public void wake(SimNode node, ActorKind actor, long localNanos) {
-        world.wake(node, actor, localNanos);
+        simulation.wake(node, actor, localNanos);
     }
 
     @Override
     public void sync(SimNode node) {
-        world.sync(node);
+        simulation.sync(node);
     }
 
     @Override
     public void recover(SimNode node) {
-        world.recover(node);
+        simulation.recover(node);
     }
 
     @Override
     public void startAnew(SimNode node) {
-        world.startAnew(node);
+        simulation.startAnew(node);
     }
 
     @Override
     public long memoryBytesMax() {
-        return world.profile().memoryBytesMax();
+        return simulation.profile().memoryBytesMax();
     }
 
     @Override
     public void beforeEffect(SimNode node) {
-        world.beforeEffect(node);
+        simulation.beforeEffect(node);
     }
 
     @Override
     public void aside(SimNode node, String what, Runnable end) {
-        world.aside(node, what, end);
+        simulation.aside(node, what, end);
     }
 
     @Override
     public NodeLimits limits() {
-        return world.limits();
+        return simulation.limits();
     }
 
     @Override
     public boolean replacesLost() {
-        return world.profile().replacesLost && world.profile().has(Fault.CHANGE_MEMBERS);
+        return simulation.profile().replacesLost && simulation.profile().has(Fault.CHANGE_MEMBERS);
     }
 
     @Override
     public int featureLevel(SimNode node) {
-        return world.upgrades().levelOf(node);
+        return simulation.upgrades().levelOf(node);
     }
 
     @Override
     public ElectionSettings election(SimNode node, Duration timeout) {
-        return world.leadership().settings(node, timeout, world.profile().driftPpm);
+        return simulation.leadership().settings(node, timeout, simulation.profile().driftPpm);
     }
 
     @Override
     public void relieved(SimNode node) {
-        world.stalls().relieved(node);
+        simulation.stalls().relieved(node);
     }
 
     @Override
@@ -169,10 +169,10 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
         return observer;
     }
 
-    /** The checks of a run in which no operator makes a mistake. */
+    /** Returns the checker that applies until an operator incident begins. */
     @Override
     public InvariantChecker checker() {
-        return watch;
+        return invariants;
     }
 
     /** An incident breaks Raft's assumptions, so other checks apply from now on. */
@@ -182,26 +182,26 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
 
     @Override
     public void dozes() {
-        world.idlePeriods().dozes();
+        simulation.idlePeriods().dozes();
     }
 
-    // ---- what those who ask and change it need
+    // ---- for the clients and operators
 
     @Override
     public void later(long nanos, String what, Runnable act) {
-        world.later(nanos, what, act);
+        simulation.later(nanos, what, act);
     }
 
-    /** Whether everybody holds back. */
-    boolean lull() {
-        return world.idlePeriods().now();
+    /** Whether an idle period is in progress. */
+    boolean idle() {
+        return simulation.idlePeriods().now();
     }
 
     void trace(String what) {
-        world.trace(world.several() ? "group " + group.name() + ": " + what : what);
+        simulation.trace(simulation.several() ? "group " + group.name() + ": " + what : what);
     }
 
-    // ---- what is seen from outside
+    // ---- accessors
 
     @Override
     public SimGroup group() {
@@ -225,13 +225,13 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
         return operators;
     }
 
-    /** Knows by when somebody else must lead, where that can be known. */
+    /** Returns the checker of deadlines for a change of leader. */
     LeadershipChecker leadership() {
         return leadership;
     }
 
     @Override
     public long syncDelay() {
-        return world.disks().syncDelay();
+        return simulation.disks().syncDelay();
     }
 }

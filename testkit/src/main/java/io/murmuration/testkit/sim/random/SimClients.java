@@ -15,18 +15,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callers, one call after the other each, on any node that runs: commands, reads, local reads; some are patient and
- * some give up soon. Mutable.
+ * Simulates clients that each make one call at a time on any running node: commands, reads and local reads. Some calls
+ * have a short timeout. Not thread-safe.
  */
 public final class SimClients implements CallLog {
-    private static final int PATIENCE_TIMEOUTS = 10;
+    private static final int CALL_TIMEOUTS = 10;
 
-    private final RunningGroup world;
+    private final RunningGroup group;
     private final SimRandom random;
     private final int count;
-    private final int closest;
+    private final int requestedCount;
     private final Workload workload;
-    private final long patience;
+    private final long callTimeout;
     private final long thinking;
     private final double reads;
     private final List<SimCall> history = new ArrayList<>();
@@ -35,14 +35,14 @@ public final class SimClients implements CallLog {
     private boolean closing;
     private int open;
 
-    SimClients(RunningGroup world, int count, int crowd, Workload workload, SimRandom random) {
-        this.world = world;
+    SimClients(RunningGroup group, int count, int crowd, Workload workload, SimRandom random) {
+        this.group = group;
         this.count = count * crowd;
-        this.closest = count;
+        this.requestedCount = count;
         this.workload = workload;
         this.random = random;
         this.current = new @Nullable SimCall[this.count];
-        this.patience = PATIENCE_TIMEOUTS * world.group().electionTimeout().toNanos();
+        this.callTimeout = CALL_TIMEOUTS * group.group().electionTimeout().toNanos();
         this.thinking = random.between(2 * FaultProfile.MILLI, 200 * FaultProfile.MILLI);
         this.reads = random.nextDouble() * 0.6;
     }
@@ -53,7 +53,7 @@ public final class SimClients implements CallLog {
         }
     }
 
-    /** No new calls from now on. */
+    /** Stops new calls. */
     void close() {
         closing = true;
     }
@@ -67,17 +67,17 @@ public final class SimClients implements CallLog {
         return history;
     }
 
-    /** A last command and a last read on each node that can serve: each must succeed. */
-    void lastCalls(List<SimNode> able) {
-        for (SimNode node : able) {
-            call(0, node, next(0), false, patience);
-            call(0, node, null, false, patience);
+    /** Submits a final command and a final read on each of the nodes. */
+    void lastCalls(List<SimNode> nodes) {
+        for (SimNode node : nodes) {
+            call(0, node, next(0), false, callTimeout);
+            call(0, node, null, false, callTimeout);
         }
     }
 
-    /** A last command on each node that has no replica, but knows where the group is. */
-    void lastCommands(List<SimNode> waiting) {
-        waiting.forEach(node -> call(0, node, next(0), false, patience));
+    /** Submits a final command on each of the nodes, which need not be members. */
+    void lastCommands(List<SimNode> nodes) {
+        nodes.forEach(node -> call(0, node, next(0), false, callTimeout));
     }
 
     @Override
@@ -92,9 +92,9 @@ public final class SimClients implements CallLog {
     }
 
     private void next(int caller, long wait) {
-        world.later(wait, "", () -> {
-            if (!closing && world.lull()) {
-                next(caller, random.around(patience / PATIENCE_TIMEOUTS));
+        group.later(wait, "", () -> {
+            if (!closing && group.idle()) {
+                next(caller, random.around(callTimeout / CALL_TIMEOUTS));
             } else if (!closing) {
                 ask(caller);
             }
@@ -102,39 +102,39 @@ public final class SimClients implements CallLog {
     }
 
     private void ask(int caller) {
-        SimNode node = world.nodes().get(random.nextInt(world.nodes().size()));
-        // One of them only reads: whoever writes waits where nothing can be committed, and would see no stale state.
-        boolean read = (caller % closest == closest - 1 && closest > 1) || random.chance(reads);
+        SimNode node = group.nodes().get(random.nextInt(group.nodes().size()));
+        // One client only reads. A writer blocks on a node that cannot commit, so it would never see stale state.
+        boolean read = (caller % requestedCount == requestedCount - 1 && requestedCount > 1) || random.chance(reads);
         boolean local = random.chance(0.2);
-        long waits = random.chance(0.1) ? random.around(patience / 50) + 1 : patience;
+        long timeout = random.chance(0.1) ? random.around(callTimeout / 50) + 1 : callTimeout;
         if (!node.up()) {
             next(caller, 50 * FaultProfile.MILLI);
         } else {
-            call(caller, node, read ? null : next(caller), read && local, waits);
+            call(caller, node, read ? null : next(caller), read && local, timeout);
         }
     }
 
-    /** Calls are told apart by their commands, so each has an object of its own. */
+    /** Returns the workload's next command. Calls are identified by their commands, so each needs a new object. */
     private Command<?> next(int caller) {
         Command<?> command;
         try {
-            command = workload.next(random, caller % closest);
+            command = workload.next(random, caller % requestedCount);
         } catch (RuntimeException thrown) {
             throw new IllegalArgumentException("The workload throws " + thrown + " for caller " + caller + ".", thrown);
         }
         if (command == null) {
             throw new IllegalArgumentException(
-                    "The workload returned null; return a command. Reads come by themselves.");
+                    "The workload returned null; return a command. The simulator generates reads itself.");
         }
         if (given.put(command, command) != null) {
-            throw new IllegalArgumentException("The workload gave the same object twice (" + command
-                    + "); give each call a command of its own, a new record instead of a constant.");
+            throw new IllegalArgumentException("The workload returned the same object twice (" + command
+                    + "). Create a new command for each call instead of using a constant.");
         }
         return command;
     }
 
-    /** A read by somebody who does not wait for its end before the next. */
-    void read(SimNode node, long waits) {
+    /** Submits a read that belongs to no client's sequence, so that such reads can overlap. */
+    void read(SimNode node, long timeout) {
         ask(
                 new SimCall(
                         history.size() + 1,
@@ -142,16 +142,17 @@ public final class SimClients implements CallLog {
                         node.name(),
                         null,
                         false,
-                        world.now(),
-                        waits,
-                        world.checker().committed()),
+                        group.now(),
+                        timeout,
+                        group.checker().committed()),
                 node);
     }
 
-    private void call(int caller, SimNode node, @Nullable Command<?> command, boolean local, long waits) {
-        // What any node knows to be committed by now, no answer may leave out: told to somebody or not.
-        long floor = world.checker().committed();
-        SimCall call = new SimCall(history.size() + 1, caller, node.name(), command, local, world.now(), waits, floor);
+    private void call(int caller, SimNode node, @Nullable Command<?> command, boolean local, long timeout) {
+        // The answer must include all that any node knows to be committed, even if no client has seen it.
+        long floor = group.checker().committed();
+        SimCall call =
+                new SimCall(history.size() + 1, caller, node.name(), command, local, group.now(), timeout, floor);
         current[caller] = call;
         ask(call, node);
     }
@@ -159,6 +160,6 @@ public final class SimClients implements CallLog {
     private void ask(SimCall call, SimNode node) {
         history.add(call);
         open++;
-        world.post(node, ActorKind.CALLER, ActorKind.GATEWAY, new Message.Asked(call, node.nanos()));
+        group.post(node, ActorKind.CALLER, ActorKind.GATEWAY, new Message.Asked(call, node.nanos()));
     }
 }

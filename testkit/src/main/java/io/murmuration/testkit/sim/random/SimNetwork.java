@@ -7,20 +7,21 @@ import io.murmuration.testkit.sim.node.SimRandom;
 import java.util.Arrays;
 
 /**
- * What lies between the nodes. Mutable. From one actor to one other order is kept, as Pekko keeps it, but for the
- * second copy of a doubled message and for one that went another way than those around it: beside Artery, or through
- * it. Between two pairs it is not. Each message may be lost, late, doubled or overtaken, as the mix says; at a cut link
- * it is lost, or waits for the end of the cut like in a full buffer.
+ * Decides when and whether messages between nodes arrive. Like Pekko, it keeps the order between a pair of actors, but
+ * not across pairs. The exceptions are duplicates, and messages that take another route than those around them (a link
+ * instead of Artery, or the reverse). The {@link FaultProfile} determines how often a message is lost, delayed,
+ * duplicated or overtaken. On a cut link, a message is lost or waits until the link heals, as in a full buffer. Not
+ * thread-safe.
  */
 final class SimNetwork {
     static final long LOST = -1;
 
-    /** In so many worlds in which messages are doubled they also go different ways. */
-    private static final double WAYS = 0.25;
+    /** The share of runs with duplicate messages in which messages also take different routes. */
+    private static final double MIXED_ROUTES = 0.25;
 
     private final FaultProfile profile;
     private final SimRandom random;
-    private final SimRandom ways;
+    private final SimRandom routes;
     private final double overtaken;
     private final int nodes;
     private final long[] lastAt;
@@ -28,18 +29,18 @@ final class SimNetwork {
     private final long[] greyUntil;
     private boolean calm;
 
-    SimNetwork(int nodes, int groups, FaultProfile profile, SimRandom random, SimRandom ways) {
+    SimNetwork(int nodes, int groups, FaultProfile profile, SimRandom random, SimRandom routes) {
         this.nodes = nodes;
         this.profile = profile;
         this.random = random;
-        this.ways = ways;
-        this.overtaken = ways.chance(WAYS) ? profile.twice : 0;
+        this.routes = routes;
+        this.overtaken = routes.chance(MIXED_ROUTES) ? profile.twice : 0;
         this.lastAt = new long[groups * nodes * nodes * ActorKind.COUNT * ActorKind.COUNT];
         this.cutUntil = new long[nodes * nodes];
         this.greyUntil = new long[nodes * nodes];
     }
 
-    /** When a message arrives that leaves now, or {@link #LOST}. Each group's actors have ways of their own. */
+    /** Returns the arrival time of a message sent now, or {@link #LOST}. Each group has its own channels. */
     long arrival(SimNode origin, ActorKind sender, SimNode target, ActorKind receiver, long now) {
         int from = origin.number();
         int to = target.number();
@@ -61,8 +62,8 @@ final class SimNetwork {
         if (!calm && random.chance(profile.delay)) {
             at += random.around(profile.timeout * 2 / 5);
         }
-        if (!calm && overtaken > 0 && ways.chance(overtaken)) {
-            return at + ways.around(profile.timeout * 3 / 5);
+        if (!calm && overtaken > 0 && routes.chance(overtaken)) {
+            return at + routes.around(profile.timeout * 3 / 5);
         }
         int channel =
                 ((origin.slot() * nodes + to) * ActorKind.COUNT + sender.slot()) * ActorKind.COUNT + receiver.slot();
@@ -70,7 +71,7 @@ final class SimNetwork {
         return lastAt[channel];
     }
 
-    /** When a second copy of a message arrives, or {@link #LOST} if there is none. Its order is kept by nothing. */
+    /** Returns the arrival time of a duplicate, or {@link #LOST} if there is none. Duplicates are not ordered. */
     long secondArrival(long first) {
         return !calm && random.chance(profile.twice) ? first + random.around(profile.timeout * 3 / 5) : LOST;
     }
@@ -95,17 +96,17 @@ final class SimNetwork {
         return actor == ActorKind.LOG || actor == ActorKind.SNAPSHOTS;
     }
 
-    /** What Logs say to each other, and parts of snapshots, are lost on this way. */
+    /** Drops Log messages and snapshot chunks from one node to another until the given time. */
     void grey(int from, int to, long until) {
         greyUntil[from * nodes + to] = Math.max(greyUntil[from * nodes + to], until);
     }
 
-    /** Messages are lost, late and doubled again. */
+    /** Resumes losing, delaying and duplicating messages. */
     void disturb() {
         calm = false;
     }
 
-    /** From now on nothing is lost, doubled or late, and no link is cut. */
+    /** Heals all links and stops losing, delaying and duplicating messages. */
     void calm() {
         calm = true;
         Arrays.fill(cutUntil, 0);

@@ -19,14 +19,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Those who change the members and hand leadership over, one order after the other, on any node. Mutable. Nobody orders
- * what would leave a group without a majority that has its disks: that is an order to stop, and no fault.
+ * Simulates operators who request membership changes and leadership transfers, one at a time and on any node. They
+ * never request a configuration in which no majority has its disks, because that rightly stops the group. Not
+ * thread-safe.
  */
 final class SimOperators {
-    /** So many election time-outs an operator waits; some are less patient. */
-    private static final int PATIENCE_TIMEOUTS = 16;
+    /** The usual timeout of a request, in election timeouts. Some requests have a shorter one. */
+    private static final int REQUEST_TIMEOUTS = 16;
 
-    private final RunningGroup world;
+    private final RunningGroup group;
     private final FaultProfile profile;
     private final SimRandom random;
     private final long timeout;
@@ -37,11 +38,11 @@ final class SimOperators {
     private long settled;
     private @Nullable SimCall last;
 
-    SimOperators(RunningGroup world, FaultProfile profile, SimRandom random) {
-        this.world = world;
+    SimOperators(RunningGroup group, FaultProfile profile, SimRandom random) {
+        this.group = group;
         this.profile = profile;
         this.random = random;
-        this.timeout = world.group().electionTimeout().toNanos();
+        this.timeout = group.group().electionTimeout().toNanos();
     }
 
     void begin() {
@@ -58,21 +59,21 @@ final class SimOperators {
         return open;
     }
 
-    /** How many orders were settled. */
+    /** Returns the number of requests that succeeded. */
     long settled() {
         return settled;
     }
 
-    /** How the last order ended. */
+    /** Returns the request that ended last, or null. */
     @Nullable
     SimCall last() {
         return last;
     }
 
     private void next() {
-        world.later(random.around(4 * profile.interval), "", () -> {
+        group.later(random.around(4 * profile.interval), "", () -> {
             if (!calm) {
-                if (!world.lull()) {
+                if (!group.idle()) {
                     order();
                 }
                 next();
@@ -80,7 +81,7 @@ final class SimOperators {
         });
     }
 
-    /** At once, where anything is ordered. */
+    /** Submits a request immediately, if the run has admin requests. */
     void disturb() {
         if (!calm && (profile.has(Fault.CHANGE_MEMBERS) || profile.has(Fault.HAND_OVER))) {
             order();
@@ -88,26 +89,26 @@ final class SimOperators {
     }
 
     private void order() {
-        List<SimNode> up = world.nodes().stream().filter(SimNode::up).toList();
-        if (open == 0 && world.checker().founded() && !up.isEmpty()) {
+        List<SimNode> up = group.nodes().stream().filter(SimNode::up).toList();
+        if (open == 0 && group.checker().founded() && !up.isEmpty()) {
             Order order = draw();
             if (order != null) {
-                int patience = random.chance(0.2) ? 4 : PATIENCE_TIMEOUTS;
-                give(random.pick(up), order, patience);
+                int timeouts = random.chance(0.2) ? 4 : REQUEST_TIMEOUTS;
+                give(random.pick(up), order, timeouts);
             }
         }
     }
 
-    /** An order that is given to a node's Gateway. */
-    void give(SimNode node, Order order, int patienceTimeouts) {
-        SimCall call = new SimCall(++numbers, node.name(), order, world.now(), patienceTimeouts * timeout);
+    /** Submits a request to a node's Gateway. */
+    void give(SimNode node, Order order, int timeouts) {
+        SimCall call = new SimCall(++numbers, node.name(), order, group.now(), timeouts * timeout);
         Set<String> target = target(order, voters());
         if (!target.isEmpty()) {
             targets.put(call.number, target);
         }
         open++;
-        world.trace(node.name() + " is given " + call);
-        world.post(node, ActorKind.CALLER, ActorKind.GATEWAY, new Message.Asked(call, node.nanos()));
+        group.trace(node.name() + " receives " + call);
+        group.post(node, ActorKind.CALLER, ActorKind.GATEWAY, new Message.Asked(call, node.nanos()));
     }
 
     void ended(SimCall call) {
@@ -117,10 +118,10 @@ final class SimOperators {
             settled++;
         }
         if (call.status != SimCall.Status.UNKNOWN) {
-            // What is not known may still come about.
+            // A request with an unknown outcome may still take effect, so its target is kept.
             targets.remove(call.number);
         }
-        world.trace(call + " ended " + call.status + " (" + call.answer + ")");
+        group.trace(call + " ended " + call.status + " (" + call.answer + ")");
     }
 
     private @Nullable Order draw() {
@@ -136,10 +137,10 @@ final class SimOperators {
     }
 
     private @Nullable Order change(Set<String> voters) {
-        List<String> others = world.group().names().stream()
+        List<String> others = group.group().names().stream()
                 .filter(name -> !voters.contains(name))
                 .toList();
-        List<String> lost = voters.stream().filter(name -> !able(name)).toList();
+        List<String> lost = voters.stream().filter(name -> !healthy(name)).toList();
         int kind = random.nextInt(4);
         if (!lost.isEmpty() && random.nextBoolean()) {
             return new Order.ReplaceMember(random.pick(lost));
@@ -149,7 +150,7 @@ final class SimOperators {
             return new Order.RemoveMembers(List.of(random.pick(List.copyOf(voters))));
         }
         List<String> chosen = new ArrayList<>();
-        for (String name : world.group().names()) {
+        for (String name : group.group().names()) {
             if (random.nextBoolean()) {
                 chosen.add(name);
             }
@@ -171,12 +172,12 @@ final class SimOperators {
         return target;
     }
 
-    /** The voters as the latest leader sees them. */
+    /** Returns the voters according to a node that considers itself leader, or none. */
     private Set<String> voters() {
         Set<String> names = new TreeSet<>();
-        world.nodes().stream()
+        group.nodes().stream()
                 .filter(SimNode::leads)
-                .map(node -> world.checker().configurations().of(node))
+                .map(node -> group.checker().configurations().of(node))
                 .reduce((one, later) -> later)
                 .map(Members::voters)
                 .orElse(List.of())
@@ -184,32 +185,32 @@ final class SimOperators {
         return names;
     }
 
-    // ---- what a group needs to go on
+    // ---- quorum checks
 
     /** Whether more than half of these nodes have their disks. */
     private boolean viable(Set<String> names) {
-        return 2 * names.stream().filter(this::able).count() > names.size();
+        return 2 * names.stream().filter(this::healthy).count() > names.size();
     }
 
-    private boolean able(String name) {
-        SimNode node = world.node(name);
+    private boolean healthy(String name) {
+        SimNode node = group.node(name);
         return !node.lost() && !node.disk().damaged() && !node.disk().withoutState();
     }
 
-    private boolean able(Peer peer) {
-        return able(peer.node()) && peer.equals(world.node(peer.node()).self());
+    private boolean healthy(Peer peer) {
+        return healthy(peer.node()) && peer.equals(group.node(peer.node()).self());
     }
 
-    /** Whether all that is in force or on its way can decide without this node. */
+    /** Whether every current or pending configuration keeps a quorum without this node. */
     boolean survives(SimNode without) {
         String name = without.name();
-        return world.checker().configurations().known().stream()
+        return group.checker().configurations().known().stream()
                         .allMatch(members -> ConfigurationTracker.survives(
-                                members, peer -> able(peer) && !peer.node().equals(name)))
+                                members, peer -> healthy(peer) && !peer.node().equals(name)))
                 && targets.values().stream()
                         .allMatch(target -> 2
                                         * target.stream()
-                                                .filter(each -> able(each) && !each.equals(name))
+                                                .filter(each -> healthy(each) && !each.equals(name))
                                                 .count()
                                 > target.size());
     }

@@ -27,20 +27,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The world of one seed: an agenda of what will happen, virtual time, and everything around the nodes and the groups on
- * them that can go wrong. Mutable, for one thread. Two runs of one seed are the same, event by event, in every process
- * and on every JDK.
+ * Runs the simulation of one seed. It owns the event queue, virtual time, the network, the disks and the fault
+ * injectors. Two runs of a seed are identical, event by event, in every process and on every JDK. Not thread-safe.
  */
 public final class Simulation {
-    /** So many election time-outs are given to each step of the recovery after the last fault. */
+    /** The time allowed for each recovery step after the last fault, in election timeouts. */
     static final int RECOVERY = 20;
 
     private final FaultProfile profile;
-    private final GroupProfile among;
+    private final GroupProfile groupProfile;
     private final LeadershipProfile leadership;
     private final List<RunningGroup> groups = new ArrayList<>();
     private final List<SimNode> replicas = new ArrayList<>();
-    private final PriorityQueue<Event> agenda = new PriorityQueue<>();
+    private final PriorityQueue<Event> queue = new PriorityQueue<>();
     private final SimNetwork network;
     private final FaultInjector injector;
     private final StalledActors stalled;
@@ -61,7 +60,7 @@ public final class Simulation {
     private long steps;
     private boolean calm;
 
-    /** @param wanted how many groups there are to be, or 0 for a number that is drawn */
+    /** @param wanted the number of groups, or 0 to choose it randomly */
     public Simulation(
             SimGroup named, int wanted, Set<Fault> allowed, int callers, Workload workload, long seed, Trace trace) {
         SimRandom root = new SimRandom(seed);
@@ -71,57 +70,64 @@ public final class Simulation {
         this.leadership = new LeadershipProfile(allowed, named.names().size(), timeout, aside.split());
         this.profile =
                 new FaultProfile(leadership.others(allowed), named.names().size(), timeout, root.split());
-        this.among = new GroupProfile(wanted, timeout, profile.faults.isEmpty(), new SimRandom(~seed + 3));
+        this.groupProfile = new GroupProfile(wanted, timeout, profile.faults.isEmpty(), new SimRandom(~seed + 3));
         profile.faults.addAll(leadership.faults);
         SimRandom upgrading = new SimRandom(~seed + 5);
         profile.drawLater(leadership.others(allowed), upgrading);
         profile.drawMemory(leadership.others(allowed), new SimRandom(~seed + 7));
         this.incidents = new SimRandom(~seed + 6);
         if (!profile.faults.isEmpty() || allowed.size() < Fault.values().length) {
-            profile.drawIncident(leadership.others(allowed), among.count == 1, incidents);
+            profile.drawIncident(leadership.others(allowed), groupProfile.count == 1, incidents);
         }
         this.upgrades = new RollingUpgrades(this, named.names().size(), upgrading);
         SimGroup first = named.foundedBy(profile.founders(named.names().size(), new SimRandom(~seed)));
         int nodes = first.names().size();
-        this.network = new SimNetwork(nodes, among.count, profile, root.split(), new SimRandom(seed ^ 0x57415953));
+        this.network =
+                new SimNetwork(nodes, groupProfile.count, profile, root.split(), new SimRandom(seed ^ 0x57415953));
         this.mailboxes = root.split();
         this.drifts = root.split();
-        this.stalled = new StalledActors(nodes * among.count, timeout / 5);
+        this.stalled = new StalledActors(nodes * groupProfile.count, timeout / 5);
         this.disks = new DiskLatency(profile, stalled, nodes, drifts, aside.split());
         this.ends = root.split();
         this.injector = new FaultInjector(
                 this, profile, root.split(), new NodeDownHints(this, allowed, new SimRandom(~seed + 4)));
-        SimRandom ordering = new SimRandom(~seed + 1);
+        SimRandom operatorRandom = new SimRandom(~seed + 1);
         groups.add(new RunningGroup(
                 this,
                 0,
-                among.count > 1 ? first.named(GroupProfile.name(0)) : first,
+                groupProfile.count > 1 ? first.named(GroupProfile.name(0)) : first,
                 new RunningGroup.Crowd(callers, profile.crowd),
                 workload,
                 root.split(),
-                ordering));
+                operatorRandom));
         for (int number = 0; number < nodes; number++) {
             SimRandom own = root.split();
-            groups.get(0).settle(new SimHost(number, own), own);
+            groups.get(0).addReplica(new SimHost(number, own), own);
         }
-        for (int place = 1; place < among.count; place++) {
-            SimGroup neighbour = among.neighbour(place, first, profile);
+        for (int place = 1; place < groupProfile.count; place++) {
+            SimGroup neighbour = groupProfile.neighbour(place, first, profile);
             RunningGroup group = new RunningGroup(
-                    this, place, neighbour, among.crowd(callers), workload, among.split(), among.split());
-            nodes().forEach(node -> group.settle(node.host(), among.split()));
+                    this,
+                    place,
+                    neighbour,
+                    groupProfile.crowd(callers),
+                    workload,
+                    groupProfile.split(),
+                    groupProfile.split());
+            nodes().forEach(node -> group.addReplica(node.host(), groupProfile.split()));
             groups.add(group);
         }
         groups.forEach(group -> replicas.addAll(group.nodes()));
         this.stalls = new StallInjector(this, leadership, stalled, disks, aside.split());
-        this.idlePeriods = new IdlePeriods(this, injector, among, among.split(), among.split());
-        this.strays = among.split();
+        this.idlePeriods = new IdlePeriods(this, injector, groupProfile, groupProfile.split(), groupProfile.split());
+        this.strays = groupProfile.split();
         this.localAt = new long[replicas.size() * ActorKind.COUNT * ActorKind.COUNT];
         this.pausedUntil = new long[nodes];
     }
 
     // ---- the run
 
-    /** Faults for so long, then peace, and then what must hold. */
+    /** Injects faults for the given time, then ends them and checks that every group recovers. */
     public void run(long nanos) {
         for (SimNode node : nodes()) {
             node.clock().drift(profile.driftPpm == 0 ? 0 : drifts.between(-profile.driftPpm, profile.driftPpm), now);
@@ -136,18 +142,18 @@ public final class Simulation {
         stalls.begin();
         idlePeriods.begin();
         upgrades.begin();
-        goOnUntil(nanos);
+        runUntil(nanos);
         RecoveryChecker.demand(this);
     }
 
-    /** What an operator does to the recovered group, if this run has an incident. */
+    /** Runs an operator incident on the recovered group, if this run has one. */
     public void runIncident() {
         OperatorIncident.run(this, incidents);
     }
 
-    void goOnUntil(long time) {
-        while (!agenda.isEmpty() && agenda.peek().at() <= time) {
-            Event event = agenda.remove();
+    void runUntil(long time) {
+        while (!queue.isEmpty() && queue.peek().at() <= time) {
+            Event event = queue.remove();
             try {
                 step(event);
             } catch (Violation violation) {
@@ -164,11 +170,11 @@ public final class Simulation {
         now = Math.max(now, event.at());
         SimNode node = event.node();
         if (node != null && pausedUntil[node.number()] > now && !(event.message() instanceof Event.Deed)) {
-            agenda.add(event.postponed(pausedUntil[node.number()]));
+            queue.add(event.postponed(pausedUntil[node.number()]));
             return;
         }
         if (node != null && event.to() != null && stalled.holds(node, event.to(), event.life(), now)) {
-            agenda.add(event.keptFor(node.lifeOf(event.to()), now + stalled.rest(node, event.to(), now)));
+            queue.add(event.keptFor(node.lifeOf(event.to()), now + stalled.rest(node, event.to(), now)));
             return;
         }
         steps++;
@@ -199,7 +205,7 @@ public final class Simulation {
         boolean meant = event.life() == Event.ANY_LIFE || event.life() == node.lifeOf(to);
         if (!meant || !node.hears(to)) {
             if (event.message() instanceof Message.Asked asked) {
-                node.end(asked.call(), SimCall.Status.UNKNOWN, 0, "the process died before it was asked");
+                node.end(asked.call(), SimCall.Status.UNKNOWN, 0, "the process died before it received the call");
             }
             return;
         }
@@ -213,7 +219,7 @@ public final class Simulation {
         }
     }
 
-    // ---- what nodes need
+    // ---- for the nodes
 
     public long now() {
         return now;
@@ -238,12 +244,12 @@ public final class Simulation {
         }
         add(at, receiver, Event.ANY_LIFE, sender, to, message);
         long again = network.secondArrival(at);
-        // Pekko delivers at most once, and "not applied" may be said of a refused proposal only because of that.
+        // Pekko delivers at most once. Only that allows a refused proposal to be reported as not applied.
         boolean doubles = !(message.body() instanceof ClientRpc.Propose);
         if (again != SimNetwork.LOST && doubles) {
             add(again, receiver, Event.ANY_LIFE, sender, to, message);
         }
-        if (!calm && message.group() != null && strays.chance(among.stray)) {
+        if (!calm && message.group() != null && strays.chance(groupProfile.stray)) {
             SimNode neighbour = strays.pick(groups).node(other);
             if (neighbour != receiver && to != ActorKind.GROUP) {
                 add(at, neighbour, Event.ANY_LIFE, sender, to, message);
@@ -253,7 +259,7 @@ public final class Simulation {
 
     void wake(SimNode node, ActorKind actor, long local) {
         long due = node.clock().when(local, now);
-        long at = (due + among.tick - 1) / among.tick * among.tick
+        long at = (due + groupProfile.tick - 1) / groupProfile.tick * groupProfile.tick
                 + mailboxes.nextLong(several() ? 5 * FaultProfile.MICRO : 100 * FaultProfile.MICRO);
         add(at, node, node.lifeOf(actor), null, actor, new Event.Ring(local));
     }
@@ -273,7 +279,7 @@ public final class Simulation {
     void recover(SimNode node) {
         later(node, ActorKind.STORE, disks.recovery(), " has read its journal", () -> {
             if (node.disk().full()) {
-                // Reading ends with a sync of what was read.
+                // Recovery ends with an fsync of the records read, which needs space.
                 recover(node);
             } else {
                 node.recovered();
@@ -282,7 +288,7 @@ public final class Simulation {
     }
 
     void startAnew(SimNode node) {
-        later(node, ActorKind.STORE, 200 * FaultProfile.MILLI, " starts its replica anew", node::begin);
+        later(node, ActorKind.STORE, 200 * FaultProfile.MILLI, " restarts its replica", node::begin);
     }
 
     void beforeEffect(SimNode node) {
@@ -300,26 +306,31 @@ public final class Simulation {
     }
 
     private void add(
-            long at, @Nullable SimNode node, long life, @Nullable String from, @Nullable ActorKind to, Object message) {
-        agenda.add(new Event(at, order++, node, life, from, to, message));
+            long at,
+            @Nullable SimNode node,
+            long instance,
+            @Nullable String from,
+            @Nullable ActorKind to,
+            Object message) {
+        queue.add(new Event(at, order++, node, instance, from, to, message));
     }
 
-    /** The world does something by itself, after a while. */
+    /** Schedules an action that belongs to no node. */
     void later(long nanos, String what, Runnable act) {
         add(now + nanos, null, Event.ANY_LIFE, null, null, new Event.Deed(what, act));
     }
 
-    /** Something happens to one life of a node's replica, or of its process. */
-    void later(SimNode node, ActorKind life, long nanos, String what, Runnable act) {
-        long meant = node.lifeOf(life);
+    /** Schedules an action for the current instance of a node's actor or process. A restart cancels it. */
+    void later(SimNode node, ActorKind actor, long nanos, String what, Runnable act) {
+        long meant = node.lifeOf(actor);
         add(now + nanos, node, meant, null, null, new Event.Deed(node.label() + what, () -> {
-            if (node.up() && node.lifeOf(life) == meant) {
+            if (node.up() && node.lifeOf(actor) == meant) {
                 act.run();
             }
         }));
     }
 
-    // ---- what can happen to nodes
+    // ---- node faults
 
     void kill(SimNode node, String why, long down) {
         if (!node.up()) {
@@ -327,8 +338,7 @@ public final class Simulation {
         }
         int unsynced = node.host().unsynced();
         int kept = (int) ends.between(0, unsynced);
-        trace(node.name() + " dies: " + why + ", " + kept + " of " + unsynced
-                + " records that were not synced are kept");
+        trace(node.name() + " dies: " + why + ", " + kept + " of " + unsynced + " unsynced records are kept");
         node.host().crash(kept);
         injector.died(node);
         startLater(node, down);
@@ -344,13 +354,13 @@ public final class Simulation {
     }
 
     void pause(SimNode node, long lasting) {
-        trace(node.name() + " stands still for " + lasting / FaultProfile.MILLI + " ms");
+        trace(node.name() + " pauses for " + lasting / FaultProfile.MILLI + " ms");
         pausedUntil[node.number()] = Math.max(pausedUntil[node.number()], now + lasting);
     }
 
-    /** No more faults: what was cut is whole, what was down starts, what stands still goes on by itself. */
+    /** Ends the faults: heals the network and starts the nodes that are down. Pauses run out by themselves. */
     void calm() {
-        trace("peace: no more faults");
+        trace("faults end");
         calm = true;
         injector.calm();
         groups.forEach(RunningGroup::calm);
@@ -362,15 +372,15 @@ public final class Simulation {
         nodes().stream().filter(node -> !node.up()).forEach(node -> node.host().start());
     }
 
-    /** When all that was held up by faults has arrived: what waited for the end of a cut or a pause. */
+    /** Returns the time by which all events that were delayed by a partition, pause or stall have arrived. */
     long settled() {
         long paused = Arrays.stream(pausedUntil).max().orElse(0);
         return Math.max(paused, Math.max(network.lastArrival(), stalled.last()));
     }
 
-    // ---- what is seen from outside
+    // ---- accessors
 
-    /** The first group: where there is one only, this is it. */
+    /** Returns the first group. */
     SimGroup group() {
         return groups.get(0).group();
     }
@@ -380,14 +390,14 @@ public final class Simulation {
     }
 
     boolean several() {
-        return among.count > 1;
+        return groupProfile.count > 1;
     }
 
     public FaultProfile profile() {
         return profile;
     }
 
-    /** The replicas of the first group: one on each machine. */
+    /** Returns the replicas of the first group, one per host. */
     List<SimNode> nodes() {
         return groups.get(0).nodes();
     }
@@ -425,7 +435,7 @@ public final class Simulation {
         return network;
     }
 
-    /** How many faults there were, without lost and late messages. */
+    /** Returns the number of faults injected, excluding lost and delayed messages. */
     public long faults() {
         return injector.count() + idlePeriods.stopped() + stalls.count();
     }

@@ -13,60 +13,66 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Lets disks, folds, Logs and the way of the log stand still, and stops processes in order. Mutable. Beside
- * {@link FaultInjector}, with a randomness of its own, so that worlds without these faults are what they were.
+ * Stalls disks, folds, Logs and the replication path, and shuts processes down gracefully. Its random stream is
+ * separate from that of {@link FaultInjector}, so that it does not alter runs without these faults. Not thread-safe.
  */
 final class StallInjector {
     private static final Set<Fault> EVENTS = EnumSet.of(
             Fault.STALLED_DISK, Fault.HUNG_FOLD, Fault.HUNG_LOG, Fault.GREY_PATH, Fault.STEADY_DISK, Fault.RETIREMENT);
-    /** What ends by itself has ended by then, in election time-outs. */
+    /** The cap on the random part of a temporary stall's duration, in election timeouts. */
     private static final int LASTING_MAX = 16;
-    /** So many reads in T are asked of a leader that has leases. */
+    /** The mean number of reads per T on a leader that has leases. */
     private static final int READS = 15;
-    /** Who is stopped in order waits no longer than this, as in production. */
-    private static final long FAREWELL = 3 * FaultProfile.SECOND;
+    /** The longest wait for leadership transfer in a graceful shutdown, as in production. */
+    private static final long SHUTDOWN_WAIT_MAX = 3 * FaultProfile.SECOND;
 
-    private final Simulation world;
-    private final LeadershipProfile drawn;
+    private final Simulation simulation;
+    private final LeadershipProfile profile;
     private final StalledActors stalled;
     private final DiskLatency disks;
     private final SimRandom random;
     private final long timeout;
     private final List<Fault> events = new ArrayList<>();
-    /** By which replicas a process that is stopped in order is still waited for. */
+    /** The replicas that a graceful shutdown is still waiting for. */
     private final Set<SimNode> awaited = new HashSet<>();
 
     private boolean calm;
     private long count;
 
     StallInjector(
-            Simulation world, LeadershipProfile drawn, StalledActors stalled, DiskLatency disks, SimRandom random) {
-        this.world = world;
-        this.drawn = drawn;
+            Simulation simulation,
+            LeadershipProfile profile,
+            StalledActors stalled,
+            DiskLatency disks,
+            SimRandom random) {
+        this.simulation = simulation;
+        this.profile = profile;
         this.stalled = stalled;
         this.disks = disks;
         this.random = random;
-        this.timeout = world.group().electionTimeout().toNanos();
+        this.timeout = simulation.group().electionTimeout().toNanos();
         events.addAll(EVENTS);
-        events.retainAll(drawn.faults);
+        events.retainAll(profile.faults);
     }
 
     void begin() {
         if (!events.isEmpty()) {
             next();
         }
-        world.groups().get(0).leadership().begin();
-        if (drawn.has(Fault.LEASE_READS)) {
+        simulation.groups().get(0).leadership().begin();
+        if (profile.has(Fault.LEASE_READS)) {
             readNext();
         }
     }
 
-    /** Whoever believes to lead is asked often: a lease that is too long is so for a moment only. */
+    /**
+     * Reads often from every node that considers itself leader, because a lease that is too long is wrong only briefly.
+     */
     private void readNext() {
-        world.later(random.around(timeout / READS), "", () -> {
+        simulation.later(random.around(timeout / READS), "", () -> {
             if (!calm) {
-                if (!world.idlePeriods().now()) {
-                    world.replicas().stream()
+                if (!simulation.idlePeriods().now()) {
+                    simulation.replicas().stream()
                             .filter(SimNode::leads)
                             .forEach(node -> callersOf(node).read(node, 2 * timeout));
                 }
@@ -76,15 +82,15 @@ final class StallInjector {
     }
 
     private SimClients callersOf(SimNode node) {
-        return world.groups().get(node.place()).clients();
+        return simulation.groups().get(node.place()).clients();
     }
 
-    /** What would stand still for ever is started anew by its operator, and so is who is being stopped. */
+    /** Ends the faults. Restarts the nodes that are stalled permanently or are shutting down. */
     void calm() {
         calm = true;
-        for (SimNode node : world.replicas()) {
-            if (stalled.forEver(node, world.now()) || node.leaving()) {
-                world.kill(node, "its operator starts it anew", FaultProfile.MILLI);
+        for (SimNode node : simulation.replicas()) {
+            if (stalled.forEver(node, simulation.now()) || node.leaving()) {
+                simulation.kill(node, "its operator restarts it", FaultProfile.MILLI);
             }
         }
     }
@@ -94,96 +100,103 @@ final class StallInjector {
     }
 
     private void next() {
-        world.later(random.around(drawn.interval), "", () -> {
+        simulation.later(random.around(profile.interval), "", () -> {
             if (!calm) {
-                if (!world.idlePeriods().now()) {
-                    strike(random.pick(events), victim());
+                if (!simulation.idlePeriods().now()) {
+                    inject(random.pick(events), victim());
                 }
                 next();
             }
         });
     }
 
-    /** At once, where anything stands still. */
+    /** Injects a fault immediately, if the run has any of these. */
     void disturb() {
         if (!calm && !events.isEmpty()) {
-            strike(random.pick(events), victim());
+            inject(random.pick(events), victim());
         }
     }
 
-    /** Mostly a leader: nobody minds much if a follower stands still. */
+    /** Prefers leaders, because a stalled follower has little effect. */
     private SimNode victim() {
-        List<SimNode> leaders = world.replicas().stream().filter(SimNode::leads).toList();
+        List<SimNode> leaders =
+                simulation.replicas().stream().filter(SimNode::leads).toList();
         boolean leader = random.chance(0.7) && !leaders.isEmpty();
-        return random.pick(leader ? leaders : world.replicas());
+        return random.pick(leader ? leaders : simulation.replicas());
     }
 
-    private void strike(Fault fault, SimNode node) {
+    private void inject(Fault fault, SimNode node) {
         long lasting = timeout / 2 + Math.min(random.around(6 * timeout), LASTING_MAX * timeout);
-        boolean forEver = random.chance(0.3);
+        boolean permanent = random.chance(0.3);
         boolean anyway = random.chance(0.2);
-        boolean others = world.replicas().stream().anyMatch(other -> stalled.any(other, world.now()));
-        if (!node.up() || (drawn.alone != null && others && !anyway)) {
+        boolean others = simulation.replicas().stream().anyMatch(other -> stalled.any(other, simulation.now()));
+        if (!node.up() || (profile.alone != null && others && !anyway)) {
             return;
         }
         count++;
-        long end = forEver ? StalledActors.FOR_EVER : world.now() + lasting;
+        long end = permanent ? StalledActors.FOR_EVER : simulation.now() + lasting;
         switch (fault) {
-            case STALLED_DISK -> stand(node, ActorKind.STORE, end);
-            case HUNG_FOLD -> stand(node, ActorKind.MACHINE, end);
-            case HUNG_LOG -> stand(node, ActorKind.LOG, end);
+            case STALLED_DISK -> stall(node, ActorKind.STORE, end);
+            case HUNG_FOLD -> stall(node, ActorKind.MACHINE, end);
+            case HUNG_LOG -> stall(node, ActorKind.LOG, end);
             case STEADY_DISK -> {
-                world.trace("the disk of " + node.name() + " is slow for " + lasting / FaultProfile.MILLI + " ms");
-                disks.slow(node, world.now() + lasting);
+                simulation.trace("the disk of " + node.name() + " is slow for " + lasting / FaultProfile.MILLI + " ms");
+                disks.slow(node, simulation.now() + lasting);
             }
-            case GREY_PATH -> grey(node, world.now() + lasting);
+            case GREY_PATH -> grey(node, simulation.now() + lasting);
             case RETIREMENT -> retire(node);
-            default -> throw new AssertionError(fault + " is no event.");
+            default -> throw new AssertionError(fault + " is not an event.");
         }
     }
 
-    private void stand(SimNode node, ActorKind actor, long end) {
-        String lasting =
-                end == StalledActors.FOR_EVER ? "for ever" : "for " + (end - world.now()) / FaultProfile.MILLI + " ms";
-        world.trace("the " + actor.word() + " of " + node.name() + " stands still " + lasting);
-        stalled.begin(node, actor, world.now(), end);
+    private void stall(SimNode node, ActorKind actor, long end) {
+        String lasting = end == StalledActors.FOR_EVER
+                ? "permanently"
+                : "for " + (end - simulation.now()) / FaultProfile.MILLI + " ms";
+        simulation.trace("the " + actor.word() + " of " + node.name() + " stalls " + lasting);
+        stalled.begin(node, actor, simulation.now(), end);
     }
 
-    /** Heartbeats go on, and what carries the log does not: from a node, to it, or both. */
+    /** Drops replication traffic from a node, to it, or both. Heartbeats still arrive. */
     private void grey(SimNode node, long until) {
         boolean out = random.nextBoolean();
         boolean in = !out || random.nextBoolean();
-        world.trace("the log is not carried " + (out ? in ? "from and to " : "from " : "to ") + node.name() + " for "
-                + (until - world.now()) / FaultProfile.MILLI + " ms");
-        for (SimNode other : world.nodes()) {
+        simulation.trace("replication traffic is dropped " + (out ? in ? "from and to " : "from " : "to ") + node.name()
+                + " for " + (until - simulation.now()) / FaultProfile.MILLI + " ms");
+        for (SimNode other : simulation.nodes()) {
             if (other != node && out) {
-                world.network().grey(node.number(), other.number(), until);
+                simulation.network().grey(node.number(), other.number(), until);
             }
             if (other != node && in) {
-                world.network().grey(other.number(), node.number(), until);
+                simulation.network().grey(other.number(), node.number(), until);
             }
         }
     }
 
     private void retire(SimNode node) {
-        world.trace(node.name() + " is stopped in order");
+        simulation.trace(node.name() + " shuts down gracefully");
         List<SimNode> all = node.host().nodes();
         awaited.removeAll(all);
         for (SimNode each : all) {
-            world.groups().get(each.place()).leadership().retires(each);
+            simulation.groups().get(each.place()).leadership().retires(each);
             if (each.retire()) {
                 awaited.add(each);
             }
         }
         if (all.stream().anyMatch(awaited::contains)) {
-            long patience = Math.min(2 * timeout, FAREWELL);
-            world.later(node, ActorKind.CALLER, patience, " has nobody to hand over to in time", () -> stopped(node));
+            long waitMax = Math.min(2 * timeout, SHUTDOWN_WAIT_MAX);
+            simulation.later(
+                    node,
+                    ActorKind.CALLER,
+                    waitMax,
+                    " times out waiting for a leadership" + " transfer",
+                    () -> stopped(node));
         } else {
             stopped(node);
         }
     }
 
-    /** One group of a process that is stopped in order has another leader, or need not have one. */
+    /** Called when one group of a process that is shutting down has transferred leadership, or does not need to. */
     void relieved(SimNode node) {
         awaited.remove(node);
         if (node.host().nodes().stream().noneMatch(awaited::contains)) {
@@ -191,11 +204,12 @@ final class StallInjector {
         }
     }
 
-    /** The process of a node that was stopped in order ends. */
+    /** Ends the process after a graceful shutdown. */
     private void stopped(SimNode node) {
         node.host()
                 .nodes()
-                .forEach(each -> world.groups().get(each.place()).leadership().stopped(each));
-        world.kill(node, "it was stopped in order", FaultProfile.MILLI + random.around(2 * timeout));
+                .forEach(each ->
+                        simulation.groups().get(each.place()).leadership().stopped(each));
+        simulation.kill(node, "it was shut down gracefully", FaultProfile.MILLI + random.around(2 * timeout));
     }
 }

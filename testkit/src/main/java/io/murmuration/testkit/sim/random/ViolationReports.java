@@ -23,7 +23,7 @@ public final class ViolationReports {
         }
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             if (cause instanceof Violation violation) {
-                // The checker of a fold runs inside it, so its finding arrives as a failure of the fold.
+                // The fold's checker runs inside the fold, so its violation arrives as a failure of the fold.
                 throw violation;
             }
         }

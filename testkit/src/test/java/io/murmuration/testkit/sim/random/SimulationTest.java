@@ -333,7 +333,7 @@ final class SimulationTest {
                 .covering(Tick.class);
 
         assertThatThrownBy(() -> SimulatedCluster.of(counter).faults().run((random, caller) -> same))
-                .hasMessageContaining("gave the same object twice");
+                .hasMessageContaining("returned the same object twice");
     }
 
     @Test
