@@ -7,14 +7,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** Registers that are added to, written, and compared and set: what the command line and the scenarios replicate. */
+/**
+ * Defines the state machine that the command line and the scenarios replicate: registers with add, put and
+ * compare-and-set.
+ */
 public final class Registers {
     private static final int KEYS = 4;
 
-    /** What can be asked. */
+    /** A command on the registers. */
     public sealed interface Change extends Command<Long> {}
 
-    /** Adds, and replies the sum. */
+    /** Adds to the value and returns the sum. */
     record Add(String key, long amount) implements Change {
         @Override
         public String toString() {
@@ -22,7 +25,7 @@ public final class Registers {
         }
     }
 
-    /** Sets the value, and replies the one before. */
+    /** Sets the value and returns the previous one. */
     public record Put(String key, long value) implements Change {
         @Override
         public String toString() {

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A script with what it is known to lead to: commands at the beginning of a line, each followed by its recorded lines,
- * which are indented; comments begin with {@code #}. Running it gives the same text with what it leads to now, so that
- * a change of behaviour is a difference of two texts.
+ * Runs a scenario script. Commands start at the beginning of a line and are followed by their recorded output, which is
+ * indented; comments start with {@code #}. The result is the same text with the current output, so a change of behavior
+ * shows up as a diff.
  */
 final class Scenario {
     private static final String INDENT = "    ";
@@ -16,11 +16,11 @@ final class Scenario {
     private Scenario() {}
 
     /**
-     * Runs a script in a world of its own.
+     * Runs a script in a new environment.
      *
-     * @param script the text, with recorded lines or without
-     * @return the text with the lines that were told now
-     * @throws IllegalArgumentException if a command cannot be carried out, with the number of its line
+     * @param script the text, with or without recorded output
+     * @return the text with the output of this run
+     * @throws IllegalArgumentException if a command cannot be executed; the message has its line number
      */
     static String run(String script) {
         ScenarioTranscript transcript = new ScenarioTranscript();
@@ -37,22 +37,22 @@ final class Scenario {
                 violated = violated || !holds(commands, line, number, transcript);
                 transcript.take().forEach(each -> lines.add(INDENT + each));
                 if (violated) {
-                    lines.add(INDENT + "(the world has ended: an invariant does not hold)");
+                    lines.add(INDENT + "(the script has stopped: an invariant was violated)");
                 }
             }
         }
         return String.join("\n", lines) + "\n";
     }
 
-    /** Whether all invariants hold while the command is carried out. */
+    /** Executes a command and returns whether all invariants held. */
     private static boolean holds(ScenarioCommands commands, String line, int number, ScenarioTranscript transcript) {
         try {
-            commands.carryOut(line);
+            commands.execute(line);
             return true;
         } catch (Violation violation) {
-            Invariant meant = Invariant.named(violation.invariant());
+            Invariant invariant = Invariant.named(violation.invariant());
             transcript.plain("VIOLATED " + violation.invariant() + ": " + violation.getMessage());
-            transcript.plain("must hold: " + (meant == null ? "what the core itself checks" : meant.sentence()));
+            transcript.plain("must hold: " + (invariant == null ? "the core's own assertions" : invariant.sentence()));
             return false;
         } catch (IllegalArgumentException | IllegalStateException wrong) {
             throw new IllegalArgumentException("Line " + number + ": " + wrong.getMessage(), wrong);

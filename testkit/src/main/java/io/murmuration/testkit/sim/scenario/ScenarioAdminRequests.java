@@ -9,7 +9,7 @@ import io.murmuration.core.model.Ticket;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Orders of operators, members and rulings: as a script says them, and in words. */
+/** Parses admin requests from a script, and formats requests, results and configurations for the transcript. */
 final class ScenarioAdminRequests {
     private ScenarioAdminRequests() {}
 
@@ -20,7 +20,7 @@ final class ScenarioAdminRequests {
             return new Order.HandOver(nodes.isEmpty() ? null : nodes.get(0));
         }
         if (nodes.isEmpty()) {
-            throw new IllegalArgumentException("An order to " + what + " names at least one node.");
+            throw new IllegalArgumentException("The request '" + what + "' needs at least one node.");
         }
         return switch (what) {
             case "add" -> new Order.AddMembers(nodes);
@@ -29,7 +29,7 @@ final class ScenarioAdminRequests {
             case "replace" -> new Order.ReplaceMember(nodes.get(0));
             default ->
                 throw new IllegalArgumentException(
-                        "What is ordered is 'add', 'remove', 'set', 'replace' or 'hand-over', not '" + what + "'.");
+                        "The request must be 'add', 'remove', 'set', 'replace' or 'hand-over', not '" + what + "'.");
         };
     }
 
@@ -47,7 +47,7 @@ final class ScenarioAdminRequests {
             return "replace " + replace.node();
         }
         String to = ((Order.HandOver) order).to();
-        return to == null ? "hand over" : "hand over to " + to;
+        return to == null ? "transfer leadership" : "transfer leadership to " + to;
     }
 
     static String of(Members members) {
@@ -55,15 +55,15 @@ final class ScenarioAdminRequests {
         if (!members.outgoing().isEmpty()) {
             words = names(members.outgoing()) + " and " + words + " jointly";
         }
-        return members.learners().isEmpty() ? words : words + ", learning " + names(members.learners());
+        return members.learners().isEmpty() ? words : words + ", learners " + names(members.learners());
     }
 
     private static String names(List<Peer> peers) {
-        return peers.isEmpty() ? "nobody" : peers.stream().map(Peer::node).collect(Collectors.joining(" "));
+        return peers.isEmpty() ? "none" : peers.stream().map(Peer::node).collect(Collectors.joining(" "));
     }
 
     static String of(ClientRpc.Control control) {
-        return "order " + control.id() + ": " + of(control.order())
+        return "request " + control.id() + ": " + of(control.order())
                 + (control.ticket() == null ? "" : " (ticket " + of(control.ticket()) + ")");
     }
 
@@ -72,13 +72,13 @@ final class ScenarioAdminRequests {
     }
 
     static String of(ClientRpc.Ruled ruled) {
-        String what = "order " + ruled.id() + ": ";
+        String what = "request " + ruled.id() + ": ";
         Ruling ruling = ruled.ruling();
         if (ruling instanceof Ruling.Settled settled) {
-            return what + "settled, " + of(settled.members());
+            return what + "completed, " + of(settled.members());
         }
         if (ruling instanceof Ruling.Underway underway) {
-            return what + "under way, " + underway.how();
+            return what + "in progress, " + underway.how();
         }
         if (ruling instanceof Ruling.Declined declined) {
             return what + "declined, " + declined.why();

@@ -16,7 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The words of one command, read from the left. Mutable. What does not fit is refused in a sentence. */
+/**
+ * Parses the words of one command from left to right. Invalid input throws {@link IllegalArgumentException}. Not
+ * thread-safe.
+ */
 final class ScenarioArguments {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,6})(ms|s)");
     private static final Pattern ARROW = Pattern.compile("([\\w*]+)->([\\w*]+)");
@@ -36,12 +39,12 @@ final class ScenarioArguments {
 
     String next(String what) {
         if (!hasNext()) {
-            throw new IllegalArgumentException("'" + command + "' lacks " + what + ".");
+            throw new IllegalArgumentException("'" + command + "' is missing " + what + ".");
         }
         return words.get(at++);
     }
 
-    /** Takes the next word if it is this one. */
+    /** Consumes the next word if it equals the given one. */
     boolean takes(String word) {
         boolean there = hasNext() && words.get(at).equals(word);
         at += there ? 1 : 0;
@@ -56,31 +59,31 @@ final class ScenarioArguments {
 
     void end() {
         if (hasNext()) {
-            throw new IllegalArgumentException(
-                    "'" + command + "' ends too late: nothing is known of '" + words.get(at) + "' here.");
+            throw new IllegalArgumentException("'" + command + "' has an unexpected argument '" + words.get(at) + "'.");
         }
     }
 
     long number(String what) {
         String word = next(what);
         if (!word.matches("-?\\d{1,9}")) {
-            throw new IllegalArgumentException("'" + word + "' in '" + command + "' is no number, as " + what + " is.");
+            throw new IllegalArgumentException(
+                    "'" + word + "' in '" + command + "' is not a number;" + " expected " + what + ".");
         }
         return Long.parseLong(word);
     }
 
-    /** A number if the next word is one. */
+    /** Reads the next word if it is a number, and otherwise returns the default. */
     long numberOr(long otherwise) {
         return hasNext() && words.get(at).matches("\\d{1,9}") ? number("a count") : otherwise;
     }
 
-    /** Nanoseconds. */
+    /** Reads a duration, in nanoseconds. */
     long duration() {
         String word = next("a duration");
         Matcher duration = DURATION.matcher(word);
         if (!duration.matches()) {
             throw new IllegalArgumentException(
-                    "'" + word + "' in '" + command + "' is no duration; write 500ms or 2s.");
+                    "'" + word + "' in '" + command + "' is not a duration; write 500ms or 2s.");
         }
         return Long.parseLong(duration.group(1))
                 * (duration.group(2).equals("s") ? FaultProfile.SECOND : FaultProfile.MILLI);
@@ -89,12 +92,12 @@ final class ScenarioArguments {
     boolean onOrOff() {
         String word = next("on or off");
         if (!word.equals("on") && !word.equals("off")) {
-            throw new IllegalArgumentException("'" + command + "' says on or off, not '" + word + "'.");
+            throw new IllegalArgumentException("'" + command + "' takes on or off, not '" + word + "'.");
         }
         return word.equals("on");
     }
 
-    /** Pairs of a bound and its value: {@code tail 100 idle 5s}. What is not named stays as it is. */
+    /** Reads pairs of a limit and its value, such as {@code tail 100 idle 5s}. Other limits are unchanged. */
     NodeLimits limits(NodeLimits before) {
         long tail = before.tailBytesMax();
         int chunk = before.chunkBytes();
@@ -102,10 +105,10 @@ final class ScenarioArguments {
         do {
             String bound = next("a bound");
             switch (bound) {
-                case "tail" -> tail = number("how many bytes");
-                case "chunk" -> chunk = (int) number("how many bytes");
-                case "hash" -> machine = machine.withHashEvery(number("how many entries"));
-                case "bytes" -> machine = machine.withSnapshotBytes(number("how many bytes"));
+                case "tail" -> tail = number("a number of bytes");
+                case "chunk" -> chunk = (int) number("a number of bytes");
+                case "hash" -> machine = machine.withHashEvery(number("a number of entries"));
+                case "bytes" -> machine = machine.withSnapshotBytes(number("a number of bytes"));
                 case "idle" -> {
                     Sessions.Bounds of = machine.sessions();
                     Duration idle = Duration.ofNanos(duration());
@@ -113,13 +116,13 @@ final class ScenarioArguments {
                 }
                 default ->
                     throw new IllegalArgumentException(
-                            "There is no bound '" + bound + "'; there are tail, chunk, hash, bytes and idle.");
+                            "There is no bound '" + bound + "'; the bounds are tail, chunk, hash, bytes and idle.");
             }
         } while (hasNext());
         return new NodeLimits(before.gatewayBytesMax(), before.logBytesMax(), tail, chunk, machine);
     }
 
-    /** {@code n1->n2}, {@code n1->*}, {@code *->n2}, perhaps with the actor that receives. */
+    /** Reads {@code n1->n2}, {@code n1->*} or {@code *->n2}, optionally followed by the receiving actor. */
     Link link(ScenarioEnvironment environment) {
         Matcher arrow = arrow("n1->n2");
         String from = nodeOrAny(environment, arrow.group(1));
@@ -131,7 +134,7 @@ final class ScenarioArguments {
         return word.equals(ScenarioNetwork.ANY) ? word : environment.node(word).name();
     }
 
-    /** {@code election->log}. */
+    /** Reads a path within a node, such as {@code election->log}. */
     Path path() {
         Matcher arrow = arrow("election->log");
         return new Path(actor(arrow.group(1)), actor(arrow.group(2)));
@@ -142,11 +145,11 @@ final class ScenarioArguments {
     }
 
     private Matcher arrow(String example) {
-        String word = next("who and whom, like " + example);
+        String word = next("a sender and a receiver, like " + example);
         Matcher arrow = ARROW.matcher(word);
         if (!arrow.matches()) {
             throw new IllegalArgumentException(
-                    "'" + word + "' in '" + command + "' does not say who and whom, like " + example + ".");
+                    "'" + word + "' in '" + command + "' does not name a sender and a receiver, like " + example + ".");
         }
         return arrow;
     }
@@ -162,7 +165,8 @@ final class ScenarioArguments {
                 return actor;
             }
         }
-        throw new IllegalArgumentException("There is no actor '" + word + "'; there are group, election, log, machine,"
+        throw new IllegalArgumentException("There is no actor '" + word + "'; the actors are group, election, log,"
+                + " machine,"
                 + " snapshots, store and gateway.");
     }
 }

@@ -9,22 +9,22 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a script has asked for: each call has a caller of its own, who is known by the call's number. Mutable. */
+/** Records a script's calls. Each call has its own client, identified by the call's number. Not thread-safe. */
 final class ScenarioCalls implements CallLog {
     private final List<SimCall> history = new ArrayList<>();
     private long floor;
 
-    SimCall next(SimNode node, @Nullable Command<?> command, boolean local, long patience) {
+    SimCall next(SimNode node, @Nullable Command<?> command, boolean local, long timeout) {
         int number = history.size() + 1;
         SimCall call = new SimCall(
-                number, number, node.name(), command, local, node.environment().now(), patience, floor);
+                number, number, node.name(), command, local, node.environment().now(), timeout, floor);
         history.add(call);
         return call;
     }
 
-    SimCall order(SimNode node, Order order, long patience) {
+    SimCall order(SimNode node, Order order, long timeout) {
         SimCall call = new SimCall(
-                history.size() + 1, node.name(), order, node.environment().now(), patience);
+                history.size() + 1, node.name(), order, node.environment().now(), timeout);
         history.add(call);
         return call;
     }

@@ -12,7 +12,7 @@ import io.murmuration.testkit.sim.node.Message;
 import io.murmuration.testkit.sim.node.SimCall;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.scenario.ScenarioMailboxes.Path;
-import io.murmuration.testkit.sim.scenario.ScenarioNetwork.Letter;
+import io.murmuration.testkit.sim.scenario.ScenarioNetwork.Envelope;
 import io.murmuration.testkit.sim.scenario.ScenarioNetwork.Link;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -25,21 +25,18 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Carries out one command of a script after the other. Mutable. docs/internals/scenarios.md says what each of them
- * does.
- */
+/** Executes the commands of a script, which docs/internals/scenarios.md describes. Not thread-safe. */
 final class ScenarioCommands {
     private static final int NODES_MAX = 9;
-    private static final long PATIENCE = 60 * FaultProfile.SECOND;
-    /** The life in which a script proposes what nobody waits for: no Gateway has it. */
-    private static final UUID NOBODY = new UUID(0, 1);
+    private static final long DEFAULT_TIMEOUT = 60 * FaultProfile.SECOND;
+    /** The Gateway instance id for filler commands. No Gateway has it. */
+    private static final UUID FILLER_GATEWAY = new UUID(0, 1);
 
     private final Map<String, Consumer<ScenarioArguments>> commands = new TreeMap<>();
     private final ScenarioTranscript transcript;
     private @Nullable ScenarioEnvironment environment;
     private long batches;
-    private long serials;
+    private long sequenceNumbers;
 
     ScenarioCommands(ScenarioTranscript transcript) {
         this.transcript = transcript;
@@ -54,14 +51,18 @@ final class ScenarioCommands {
         commands.put("append", this::append);
         commands.put(
                 "order",
-                words ->
-                        call(environment().calls().order(running(words), ScenarioAdminRequests.read(words), PATIENCE)));
+                words -> call(environment()
+                        .calls()
+                        .order(running(words), ScenarioAdminRequests.read(words), DEFAULT_TIMEOUT)));
         commands.put(
-                "deliver", words -> eachLetter(words, 1, letter -> environment().deliver(letter, false)));
+                "deliver",
+                words -> eachEnvelope(words, 1, envelope -> environment().deliver(envelope, false)));
         commands.put(
-                "double", words -> eachLetter(words, 1, letter -> environment().deliver(letter, true)));
+                "double",
+                words -> eachEnvelope(words, 1, envelope -> environment().deliver(envelope, true)));
         commands.put(
-                "drop", words -> eachLetter(words, 0, letter -> environment().drop(letter)));
+                "drop",
+                words -> eachEnvelope(words, 0, envelope -> environment().drop(envelope)));
         commands.put("hold", this::hold);
         commands.put("release", this::release);
         commands.put("local", this::local);
@@ -93,15 +94,15 @@ final class ScenarioCommands {
         commands.put("auto-delete", this::autoDelete);
     }
 
-    /** Carries out a command; what it leads to is told. */
-    void carryOut(String line) {
+    /** Executes a command and writes its effects to the transcript. */
+    void execute(String line) {
         ScenarioArguments words = new ScenarioArguments(line);
         boolean quietly = words.takes("quietly");
         String name = words.next("a command");
         Consumer<ScenarioArguments> command = commands.get(name);
         if (command == null) {
-            throw new IllegalArgumentException(
-                    "There is no command '" + name + "'; there are " + String.join(", ", commands.keySet()) + ".");
+            throw new IllegalArgumentException("There is no command '" + name + "'; the commands are "
+                    + String.join(", ", commands.keySet()) + ".");
         }
         transcript.begin(name.equals("run"));
         command.accept(words);
@@ -122,7 +123,7 @@ final class ScenarioCommands {
 
     private void addNodes(ScenarioArguments words) {
         if (environment != null) {
-            throw new IllegalArgumentException("The nodes of a scenario are added once.");
+            throw new IllegalArgumentException("add-nodes can be used only once in a scenario.");
         }
         long count = words.numberOr(0);
         List<String> names = count == 0
@@ -130,7 +131,7 @@ final class ScenarioCommands {
                 : IntStream.rangeClosed(1, (int) Math.min(count, NODES_MAX + 1))
                         .mapToObj(number -> "n" + number)
                         .toList();
-        long more = words.takes("and") ? words.number("how many more") : 0;
+        long more = words.takes("and") ? words.number("a number of additional nodes") : 0;
         if (more > 0) {
             names = IntStream.rangeClosed(1, (int) Math.min(count + more, NODES_MAX + 1))
                     .mapToObj(number -> "n" + number)
@@ -148,7 +149,7 @@ final class ScenarioCommands {
                 environment().act(node, node.host()::start);
             }
         }
-        environment().stabilize(letter -> true);
+        environment().stabilize(envelope -> true);
     }
 
     // ---- time
@@ -165,14 +166,14 @@ final class ScenarioCommands {
     private void campaign(ScenarioArguments words) {
         SimNode node = running(words);
         if (ScenarioEnvironment.leads(node)) {
-            throw new IllegalArgumentException(node.name() + " leads already.");
+            throw new IllegalArgumentException(node.name() + " is already the leader.");
         }
         if (!environment().campaign(node)) {
-            transcript.plain(node.name() + " does not stand for election within 2 T.");
+            transcript.plain(node.name() + " does not campaign within 2 T.");
         }
     }
 
-    // ---- callers
+    // ---- clients
 
     private void propose(ScenarioArguments words) {
         SimNode node = running(words);
@@ -182,18 +183,18 @@ final class ScenarioCommands {
         Registers.Change change = switch (what) {
             case "add" -> new Registers.Add(key, value);
             case "put" -> new Registers.Put(key, value);
-            default -> throw new IllegalArgumentException("What is proposed is 'add' or 'put', not '" + what + "'.");
+            default -> throw new IllegalArgumentException("The command must be 'add' or 'put', not '" + what + "'.");
         };
-        call(environment().calls().next(node, change, false, patience(words)));
+        call(environment().calls().next(node, change, false, timeout(words)));
     }
 
     private void read(ScenarioArguments words, boolean local) {
         SimNode node = running(words);
-        call(environment().calls().next(node, null, local, patience(words)));
+        call(environment().calls().next(node, null, local, timeout(words)));
     }
 
-    private static long patience(ScenarioArguments words) {
-        return words.takes("within") ? words.duration() : PATIENCE;
+    private static long timeout(ScenarioArguments words) {
+        return words.takes("within") ? words.duration() : DEFAULT_TIMEOUT;
     }
 
     private void call(SimCall call) {
@@ -201,39 +202,39 @@ final class ScenarioCommands {
         environment().act(node, () -> node.receive(ActorKind.GATEWAY, new Message.Asked(call, node.nanos())));
     }
 
-    /** Commands that nobody waits for, in a session that nobody knows: entries for the sake of a log's shape. */
+    /** Appends filler commands, which have no client and no valid session, to give a log a certain shape. */
     private void append(ScenarioArguments words) {
         SimNode node = running(words);
-        long count = words.number("how many");
-        int bytes = words.takes("of") ? (int) words.number("how many bytes") : 1;
+        long count = words.number("a number of entries");
+        int bytes = words.takes("of") ? (int) words.number("a number of bytes") : 1;
         if (!node.hears(ActorKind.LOG) || count < 1 || count > 100 || bytes < 0 || bytes > 100_000) {
             throw new IllegalArgumentException(
-                    "append takes a node whose replica runs, 1 to 100 entries and at most" + " 100,000 bytes.");
+                    "append takes a node with a running replica, 1 to 100 entries and at most" + " 100,000 bytes.");
         }
         List<ClientRpc.Proposal> proposals = new ArrayList<>();
         for (long entry = 0; entry < count; entry++) {
-            proposals.add(
-                    new ClientRpc.Proposal(++serials, new Encoded(0, ScenarioFormatter.NOBODYS, new byte[bytes])));
+            proposals.add(new ClientRpc.Proposal(
+                    ++sequenceNumbers, new Encoded(0, ScenarioFormatter.FILLER_MANIFEST, new byte[bytes])));
         }
-        ClientRpc propose = new ClientRpc.Propose(NOBODY, ++batches, 0, 1, proposals);
-        Wire wire = new Wire(node.groupId(), new Peer(node.name(), NOBODY), propose);
+        ClientRpc propose = new ClientRpc.Propose(FILLER_GATEWAY, ++batches, 0, 1, proposals);
+        Wire wire = new Wire(node.groupId(), new Peer(node.name(), FILLER_GATEWAY), propose);
         environment().act(node, () -> node.receive(ActorKind.LOG, wire));
     }
 
     // ---- messages
 
-    private void eachLetter(ScenarioArguments words, int least, Consumer<Letter> act) {
+    private void eachEnvelope(ScenarioArguments words, int least, Consumer<Envelope> act) {
         Link link = words.link(environment());
-        List<Letter> lying = environment().network().lying(link::covers, true);
+        List<Envelope> pending = environment().network().pending(link::covers, true);
         if (words.takes("last")) {
-            lying = lying.subList(Math.max(0, lying.size() - 1), lying.size());
+            pending = pending.subList(Math.max(0, pending.size() - 1), pending.size());
         }
-        long count = words.numberOr(lying.size());
-        if (lying.size() < least || count > lying.size()) {
+        long count = words.numberOr(pending.size());
+        if (pending.size() < least || count > pending.size()) {
             throw new IllegalArgumentException(
-                    "Of " + link + " there are only " + lying.size() + " messages; 'pool' shows what lies there.");
+                    link + " has only " + pending.size() + " pending messages; 'pool' lists them.");
         }
-        lying.subList(0, (int) count).forEach(act);
+        pending.subList(0, (int) count).forEach(act);
     }
 
     private void hold(ScenarioArguments words) {
@@ -261,7 +262,9 @@ final class ScenarioCommands {
         Path path = words.path();
         long count = words.numberOr(1);
         for (long at = 0; at < count; at++) {
-            require(environment().hearOne(node, path), "Nothing waits in " + path + " of " + node.name() + ".");
+            require(
+                    environment().deliverOne(node, path),
+                    "No message is pending in " + path + " of " + node.name() + ".");
         }
     }
 
@@ -275,7 +278,7 @@ final class ScenarioCommands {
         }
         String all = String.join(" ", words.rest());
         String[] sides = all.split("\\|", -1);
-        require(sides.length == 2, "cut says n1->n2 for one way, or n1 n2|n3 n4 for both ways.");
+        require(sides.length == 2, "cut takes n1->n2 for one direction, or n1 n2|n3 n4 for both.");
         for (String one : sides[0].strip().split("\\s+", -1)) {
             for (String other : sides[1].strip().split("\\s+", -1)) {
                 environment()
@@ -304,18 +307,18 @@ final class ScenarioCommands {
         Set<String> names = new LinkedHashSet<>();
         nodes(words).forEach(node -> names.add(node.name()));
         environment()
-                .stabilize(letter -> names.contains(letter.from().name())
-                        && names.contains(letter.to().name()));
+                .stabilize(envelope -> names.contains(envelope.from().name())
+                        && names.contains(envelope.to().name()));
     }
 
     private void pool(ScenarioArguments words) {
-        for (Letter letter : environment().network().lying(each -> true, true)) {
-            transcript.said(
-                    letter.from().name(),
-                    letter.to().name(),
+        for (Envelope envelope : environment().network().pending(each -> true, true)) {
+            transcript.message(
+                    envelope.from().name(),
+                    envelope.to().name(),
                     true,
-                    letter.actor().word(),
-                    environment().formatter().of(letter.message().body()));
+                    envelope.actor().word(),
+                    environment().formatter().of(envelope.message().body()));
         }
     }
 
@@ -324,7 +327,7 @@ final class ScenarioCommands {
     private void autoFlush(ScenarioArguments words) {
         boolean on = words.onOrOff();
         for (SimNode node : nodes(words)) {
-            environment().locals(node).flushesByItself(on);
+            environment().locals(node).autoFlush(on);
             environment().settle(node);
         }
     }
@@ -340,64 +343,62 @@ final class ScenarioCommands {
 
     private void crash(ScenarioArguments words) {
         SimNode node = running(words);
-        int kept = words.takes("keep") ? (int) words.number("how many records are kept") : 0;
+        int kept = words.takes("keep") ? (int) words.number("a number of records to keep") : 0;
         require(
                 kept <= node.disk().unsynced(),
                 "Only " + node.disk().unsynced() + " records of " + node.name() + " are not synced.");
         int lost = node.disk().unsynced() - kept;
-        transcript.happened(
-                node.name(),
-                ActorKind.GROUP.word(),
-                "dies; records that were not synced: " + kept + " kept, " + lost + " lost");
+        transcript.event(
+                node.name(), ActorKind.GROUP.word(), "crashes; unsynced records: " + kept + " kept, " + lost + " lost");
         environment().crash(node, kept);
     }
 
     private void start(ScenarioArguments words) {
         SimNode node = node(words);
-        require(!node.up(), node.name() + " runs already.");
+        require(!node.up(), node.name() + " is already running.");
         environment().act(node, node.host()::start);
     }
 
     private void restart(ScenarioArguments words) {
         SimNode node = running(words);
-        transcript.happened(node.name(), ActorKind.GROUP.word(), "stops its replica, to start it anew");
+        transcript.event(node.name(), ActorKind.GROUP.word(), "restarts its replica");
         environment().act(node, () -> node.stopReplica("The script restarts it."));
     }
 
     private void wipe(ScenarioArguments words) {
         SimNode node = node(words);
-        require(!node.up(), "Only a node that does not run can lose its disk; crash it first.");
+        require(!node.up(), "wipe needs a stopped node; crash it first.");
         environment().wipe(node);
     }
 
-    /** A disk that loses what it had synced, and nobody is told: no protocol lives with that, and the watch says so. */
+    /** Erases a disk without telling the checker. Raft cannot tolerate that, so the checker reports a violation. */
     private void forget(ScenarioArguments words) {
         SimNode node = node(words);
-        require(!node.up(), "Only the disk of a node that does not run can forget; crash it first.");
+        require(!node.up(), "forget needs a stopped node; crash it first.");
         node.disk().wipe();
     }
 
     // ---- snapshots
 
-    /** What Snapshots asks of the Machine when somebody wants one. */
+    /** Asks the Machine for a snapshot, as Snapshots does. */
     private void snapshot(ScenarioArguments words) {
         SimNode node = running(words);
-        require(node.hears(ActorKind.MACHINE), "The replica of " + node.name() + " does not run.");
+        require(node.hears(ActorKind.MACHINE), "The replica of " + node.name() + " is not running.");
         environment().act(node, () -> node.receive(ActorKind.MACHINE, new SnapshotsMessage.TakeNow()));
     }
 
     private void damage(ScenarioArguments words) {
         SimNode node = node(words);
-        require(!node.disk().snapshots().isEmpty(), node.name() + " has no snapshot that could be damaged.");
+        require(!node.disk().snapshots().isEmpty(), node.name() + " has no snapshot to damage.");
         node.disk().damageSnapshot();
     }
 
     private void autoDelete(ScenarioArguments words) {
         boolean on = words.onOrOff();
-        nodes(words).forEach(node -> environment().locals(node).deletesByItself(on));
+        nodes(words).forEach(node -> environment().locals(node).autoDelete(on));
     }
 
-    // ---- words
+    // ---- arguments
 
     private SimNode node(ScenarioArguments words) {
         return environment().node(words.next("a node"));
@@ -405,11 +406,11 @@ final class ScenarioCommands {
 
     private SimNode running(ScenarioArguments words) {
         SimNode node = node(words);
-        require(node.up(), node.name() + " does not run; start it.");
+        require(node.up(), node.name() + " is not running; start it.");
         return node;
     }
 
-    /** The named ones, or all. */
+    /** Returns the named nodes, or all if none is named. */
     private List<SimNode> nodes(ScenarioArguments words) {
         List<String> names = words.rest();
         return names.isEmpty()

@@ -16,7 +16,7 @@ import io.murmuration.testkit.sim.node.SimObserver;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.scenario.ScenarioMailboxes.Local;
 import io.murmuration.testkit.sim.scenario.ScenarioMailboxes.Path;
-import io.murmuration.testkit.sim.scenario.ScenarioNetwork.Letter;
+import io.murmuration.testkit.sim.scenario.ScenarioNetwork.Envelope;
 import io.murmuration.testkit.sim.scenario.ScenarioTimers.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,12 +25,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A world in which nothing happens by itself: messages between nodes lie where they are until a script delivers or
- * drops them, and time stands still. What actors of one node say to each other arrives at once, and disks sync at once,
- * unless the script holds them. Mutable, for one thread; the same script leads to the same, always.
+ * Provides an environment that only a script advances. Messages between nodes stay pending until the script delivers or
+ * drops them, and time does not pass by itself. Messages within a node and fsyncs complete immediately unless the
+ * script holds them. A script always has the same result. Not thread-safe.
  */
 public final class ScenarioEnvironment implements Environment {
-    /** T of every scenario. */
+    /** The election timeout T of every scenario. */
     static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
 
     private static final long SEED = 1;
@@ -69,7 +69,7 @@ public final class ScenarioEnvironment implements Environment {
         }
     }
 
-    // ---- what nodes need
+    // ---- for the nodes
 
     @Override
     public long now() {
@@ -84,19 +84,18 @@ public final class ScenarioEnvironment implements Environment {
         Path path = new Path(from, to);
         ScenarioMailboxes inside = locals(node);
         if (inside.holds(path)) {
-            transcript.happened(
-                    node.name(), to.word(), "does not hear yet from " + from.word() + ": " + local(message));
+            transcript.event(node.name(), to.word(), "has a held message from " + from.word() + ": " + local(message));
         }
         inside.add(new Local(path, node.lifeOf(to), message));
     }
 
     @Override
     public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
-        Letter letter = new Letter(node, node(other), to, message);
+        Envelope envelope = new Envelope(node, node(other), to, message);
         if (network.isCut(node.name(), other)) {
-            messageLog.tell(letter, false);
+            messageLog.record(envelope, false);
         } else {
-            network.add(letter);
+            network.add(envelope);
         }
     }
 
@@ -112,7 +111,7 @@ public final class ScenarioEnvironment implements Environment {
 
     @Override
     public void recover(SimNode node) {
-        deed(node, () -> {
+        enqueueAction(node, () -> {
             observer.reading(true);
             node.recovered();
             observer.reading(false);
@@ -121,23 +120,24 @@ public final class ScenarioEnvironment implements Environment {
 
     @Override
     public void startAnew(SimNode node) {
-        deed(node, node::begin);
+        enqueueAction(node, node::begin);
     }
 
     @Override
     public void aside(SimNode node, String what, Runnable end) {
         Path path = new Path(ActorKind.SNAPSHOTS, ActorKind.STORE);
-        locals(node).add(new Local(path, node.lifeOf(ActorKind.GATEWAY), new ScenarioMailboxes.Aside(what, end)));
+        locals(node)
+                .add(new Local(path, node.lifeOf(ActorKind.GATEWAY), new ScenarioMailboxes.BackgroundTask(what, end)));
     }
 
     @Override
     public void beforeEffect(SimNode node) {
-        // Scripts crash nodes between messages: by holding what an actor says, also between two effects.
+        // Scripts crash nodes only between messages. Holding an actor's messages simulates a crash between effects.
     }
 
     @Override
     public boolean deletes(SimNode node) {
-        return locals(node).deletesByItself();
+        return locals(node).autoDelete();
     }
 
     @Override
@@ -150,13 +150,13 @@ public final class ScenarioEnvironment implements Environment {
         return observer;
     }
 
-    private void deed(SimNode node, Runnable act) {
+    private void enqueueAction(SimNode node, Runnable act) {
         locals(node).add(new Local(new Path(ActorKind.STORE, ActorKind.STORE), node.lifeOf(ActorKind.STORE), act));
     }
 
     // ---- inside a node
 
-    /** The script does something to a node, and all that follows inside it happens. */
+    /** Runs an action on a node, and then all of its consequences within that node. */
     public void act(SimNode node, Runnable act) {
         step(node, act);
         settle(node);
@@ -166,12 +166,12 @@ public final class ScenarioEnvironment implements Environment {
         Set<Long> held = Set.copyOf(node.disk().snapshots().keySet());
         try {
             act.run();
-            messageLog.tellSnapshots(node, held);
+            messageLog.recordSnapshots(node, held);
         } catch (RuntimeException thrown) {
             if (!(thrown instanceof LostPatience)) {
                 throw new Violation("CORE", String.valueOf(thrown.getMessage()), thrown);
             }
-            transcript.happened(node.name(), ActorKind.GROUP.word(), "stops its replica: " + thrown.getMessage());
+            transcript.event(node.name(), ActorKind.GROUP.word(), "stops its replica: " + thrown.getMessage());
             node.stopReplica(String.valueOf(thrown.getMessage()));
         }
         observer.stepped(node);
@@ -182,42 +182,42 @@ public final class ScenarioEnvironment implements Environment {
         for (int steps = 0; steps < STEPS_MAX; steps++) {
             Local next = inside.next();
             if (next != null) {
-                hear(node, next);
-            } else if (!inside.flushesByItself() || !inside.takeSync()) {
+                receive(node, next);
+            } else if (!inside.autoFlush() || !inside.takeSync()) {
                 return;
             } else {
                 synced(node);
             }
         }
-        throw new IllegalStateException(node.name() + " does not become quiet.");
+        throw new IllegalStateException(node.name() + " does not stop processing messages.");
     }
 
-    private void hear(SimNode node, Local local) {
-        if (local.message() instanceof ScenarioMailboxes.Aside aside) {
-            step(node, aside.end());
+    private void receive(SimNode node, Local local) {
+        if (local.message() instanceof ScenarioMailboxes.BackgroundTask task) {
+            step(node, task.end());
             return;
         }
         ActorKind to = local.path().to();
-        if (local.life() != node.lifeOf(to)) {
+        if (local.instance() != node.lifeOf(to)) {
             return;
         }
-        if (local.message() instanceof Runnable deed) {
-            step(node, deed);
+        if (local.message() instanceof Runnable action) {
+            step(node, action);
         } else if (node.hears(to)) {
-            messageLog.tell(node, to, local.message());
+            messageLog.record(node, to, local.message());
             step(node, () -> node.receive(to, local.message()));
         }
     }
 
-    /** Delivers one message of a path inside the node, then what follows from it. */
-    boolean hearOne(SimNode node, Path path) {
+    /** Delivers one message of a path within the node, and its consequences. Returns false if none is pending. */
+    boolean deliverOne(SimNode node, Path path) {
         Local local = locals(node).next(path);
         if (local == null) {
             return false;
         }
-        transcript.happened(
-                node.name(), path.to().word(), "hears from " + path.from().word() + ": " + local(local.message()));
-        hear(node, local);
+        transcript.event(
+                node.name(), path.to().word(), "receives from " + path.from().word() + ": " + local(local.message()));
+        receive(node, local);
         settle(node);
         return true;
     }
@@ -226,7 +226,7 @@ public final class ScenarioEnvironment implements Environment {
         return message instanceof Wire wire ? formatter.of(wire.body()) : ScenarioMessageLog.inside(message);
     }
 
-    /** Syncs the disk once: what was written before that sync began. Returns false if there was nothing to do. */
+    /** Completes one fsync, which covers the writes made before it began. Returns false if none is pending. */
     boolean flush(SimNode node) {
         if (!locals(node).takeSync()) {
             return false;
@@ -241,8 +241,7 @@ public final class ScenarioEnvironment implements Environment {
         step(node, node.host()::synced);
         int deleted = node.disk().deleted() - before;
         if (deleted > 0) {
-            transcript.happened(
-                    node.name(), ActorKind.STORE.word(), "deletes " + deleted + " records that it needs no more");
+            transcript.event(node.name(), ActorKind.STORE.word(), "deletes " + deleted + " obsolete records");
         }
     }
 
@@ -260,76 +259,76 @@ public final class ScenarioEnvironment implements Environment {
 
     // ---- between nodes
 
-    void deliver(Letter letter, boolean keep) {
+    void deliver(Envelope envelope, boolean keep) {
         if (!keep) {
-            network.take(letter);
+            network.take(envelope);
         }
-        boolean hears = letter.to().hears(letter.actor());
-        messageLog.tell(letter, hears);
-        if (hears) {
-            act(letter.to(), () -> letter.to().receive(letter.actor(), letter.message()));
+        boolean listening = envelope.to().hears(envelope.actor());
+        messageLog.record(envelope, listening);
+        if (listening) {
+            act(envelope.to(), () -> envelope.to().receive(envelope.actor(), envelope.message()));
         }
     }
 
-    void drop(Letter letter) {
-        network.take(letter);
-        messageLog.tell(letter, false);
+    void drop(Envelope envelope) {
+        network.take(envelope);
+        messageLog.record(envelope, false);
     }
 
-    /** Delivers all that is meant and not held, and what follows from it, until nothing is left. */
-    void stabilize(Predicate<Letter> meant) {
+    /** Delivers the matching messages that are not held, and those that follow from them, until none is left. */
+    void stabilize(Predicate<Envelope> selected) {
         for (int rounds = 0; rounds < ROUNDS_MAX; rounds++) {
-            List<Letter> lying = network.lying(meant, false);
-            if (lying.isEmpty()) {
+            List<Envelope> pending = network.pending(selected, false);
+            if (pending.isEmpty()) {
                 return;
             }
             transcript.newRound();
-            lying.forEach(letter -> deliver(letter, false));
+            pending.forEach(envelope -> deliver(envelope, false));
         }
-        throw new IllegalStateException("The nodes do not become quiet.");
+        throw new IllegalStateException("The nodes do not stop sending messages.");
     }
 
     // ---- time
 
-    /** Time passes for these nodes alone: their timers ring, each when it is due, and nothing is delivered. */
-    void tick(List<SimNode> meant, long nanos) {
-        for (SimNode node : meant) {
+    /** Advances only these nodes' clocks and fires their timers when due. Delivers no messages between nodes. */
+    void tick(List<SimNode> selected, long nanos) {
+        for (SimNode node : selected) {
             long end = node.nanos() + nanos;
             Timer next = timers.next(node, end);
             while (next != null) {
-                ring(next);
+                fire(next);
                 next = timers.next(node, end);
             }
             node.clock().advance(end - node.nanos());
         }
     }
 
-    /** Time passes for all, and whatever is neither cut nor held is delivered at once. */
+    /** Advances time for all nodes, and immediately delivers every message that is neither cut nor held. */
     void run(long nanos) {
         long begin = now;
-        stabilize(letter -> true);
+        stabilize(envelope -> true);
         Timer next = timers.next(begin + nanos, now);
         while (next != null) {
             now = Math.max(now, ScenarioTimers.due(next, now));
             transcript.at(now - begin);
-            ring(next);
-            stabilize(letter -> true);
+            fire(next);
+            stabilize(envelope -> true);
             next = timers.next(begin + nanos, now);
         }
         now = begin + nanos;
     }
 
     /**
-     * This node's time passes until its Election stands for election; nobody else's does.
+     * Advances only this node's clock until its Election campaigns.
      *
-     * @return whether it has
+     * @return whether it campaigned within 2 T
      */
     boolean campaign(SimNode node) {
         long before = fences;
         long end = node.nanos() + 2 * ELECTION_TIMEOUT.toNanos();
         Timer next = timers.next(node, end);
         while (next != null) {
-            ring(next);
+            fire(next);
             if (fences > before) {
                 return true;
             }
@@ -338,7 +337,7 @@ public final class ScenarioEnvironment implements Environment {
         return false;
     }
 
-    private void ring(Timer timer) {
+    private void fire(Timer timer) {
         timers.take(timer);
         SimNode node = timer.node();
         node.clock().advance(Math.max(0, timer.local() - node.nanos()));
@@ -346,7 +345,7 @@ public final class ScenarioEnvironment implements Environment {
         act(node, () -> node.wake(timer.actor()));
     }
 
-    // ---- what commands ask for
+    // ---- for the commands
 
     SimGroup group() {
         return group;
@@ -385,12 +384,12 @@ public final class ScenarioEnvironment implements Environment {
         return messageLog;
     }
 
-    /** The bounds of replicas that start from now on. */
+    /** Sets the limits for replicas that start from now on. */
     void limits(NodeLimits next) {
         limits = next;
     }
 
-    /** Whether the node's Election leads; a node that does not run has no role. */
+    /** Whether the node's Election is leader. False if the node is down. */
     static boolean leads(SimNode node) {
         var election = node.election();
         return election != null && election.view(node.nanos()).role() == Role.LEADER;

@@ -20,10 +20,10 @@ import java.util.Locale;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** What is said and written, in the words of a story. */
+/** Formats messages and log entries as short phrases for the transcript. */
 final class ScenarioFormatter {
-    /** The manifest of what a script appends without a caller. */
-    static final String NOBODYS = "nobody's";
+    /** The manifest of filler commands, which a script appends without a client. */
+    static final String FILLER_MANIFEST = "nobody's";
 
     private final Codec codec;
 
@@ -42,9 +42,9 @@ final class ScenarioFormatter {
             return snapshot(rpc);
         }
         if (body instanceof MachineRpc.OutcomeHash hash) {
-            return "up to " + hash.index() + " my outcomes hash to " + Long.toHexString(hash.chain());
+            return "outcome hash at " + hash.index() + " is " + Long.toHexString(hash.chain());
         }
-        return body instanceof ClientRpc rpc ? client(rpc) : founding(body);
+        return body instanceof ClientRpc rpc ? client(rpc) : bootstrap(body);
     }
 
     private static String snapshot(SnapshotRpc rpc) {
@@ -55,11 +55,11 @@ final class ScenarioFormatter {
             return "I hold " + of(reply.snapshot());
         }
         if (rpc instanceof SnapshotRpc.SnapshotPull ask) {
-            return "give me " + of(ask.id()) + " from byte " + ask.offset() + " on";
+            return "send " + of(ask.id()) + " from byte " + ask.offset();
         }
-        if (rpc instanceof SnapshotRpc.SnapshotChunk piece) {
-            long end = piece.offset() + piece.bytes().size();
-            return of(piece.id()) + ", bytes " + piece.offset() + " to " + end + (piece.last() ? ", its end" : "");
+        if (rpc instanceof SnapshotRpc.SnapshotChunk chunk) {
+            long end = chunk.offset() + chunk.bytes().size();
+            return of(chunk.id()) + ", bytes " + chunk.offset() + " to " + end + (chunk.last() ? ", last chunk" : "");
         }
         if (rpc instanceof SnapshotRpc.SnapshotArrived arrived) {
             return of(arrived.id()) + " has arrived";
@@ -75,7 +75,7 @@ final class ScenarioFormatter {
         return "the snapshot at " + held.last() + " of " + held.id().holder().node() + ", " + held.size() + " bytes";
     }
 
-    private static String founding(Rpc body) {
+    private static String bootstrap(Rpc body) {
         if (body instanceof FoundingRpc.AreYouEmpty) {
             return "are you empty?";
         }
@@ -85,29 +85,30 @@ final class ScenarioFormatter {
         if (body instanceof FoundingRpc.Invited) {
             return "you are invited";
         }
-        return body instanceof FoundingRpc.Knows ? "the group exists" : "the group is founded";
+        return body instanceof FoundingRpc.Knows ? "the group exists" : "the group is bootstrapped";
     }
 
     private static String election(ElectionRpc rpc) {
         String term = Long.toString(rpc.term());
         if (rpc instanceof ElectionRpc.PreVote ask) {
-            return "would you vote for me in term " + term + "? (last " + ask.last() + ")";
+            return "request pre-vote for term " + term + " (last " + ask.last() + ")";
         }
         if (rpc instanceof ElectionRpc.PreVoteReply reply) {
-            return (reply.granted() ? "I would" : "I would not") + " (proposed " + reply.proposed() + ", term " + term
-                    + ")";
+            return (reply.granted() ? "pre-vote granted" : "pre-vote refused") + " (proposed " + reply.proposed()
+                    + ", term " + term + ")";
         }
         if (rpc instanceof ElectionRpc.RequestVote ask) {
-            return "vote for me in term " + term + " (last " + ask.last() + (ask.transfer() ? ", handed over)" : ")");
+            return "request vote for term " + term + " (last " + ask.last()
+                    + (ask.transfer() ? ", leadership" + " transfer)" : ")");
         }
         if (rpc instanceof ElectionRpc.VoteReply reply) {
-            return reply.granted() ? "you have my vote of term " + term : "no vote (term " + term + ")";
+            return reply.granted() ? "vote granted (term " + term + ")" : "vote refused (term " + term + ")";
         }
         if (rpc instanceof ElectionRpc.Heartbeat beat) {
-            return "I lead term " + term + " (round " + beat.round() + ")";
+            return "heartbeat (term " + term + ", round " + beat.round() + ")";
         }
         if (rpc instanceof ElectionRpc.HeartbeatReply reply) {
-            return "heard in term " + term + " (round " + reply.round() + ")";
+            return "heartbeat reply (term " + term + ", round " + reply.round() + ")";
         }
         return "campaign now (term " + term + ")";
     }
@@ -117,7 +118,7 @@ final class ScenarioFormatter {
             String what = append.entries().isEmpty()
                     ? "append nothing"
                     : "append " + ids(append.entries().stream().map(Entry::id).toList());
-            return what + " behind " + append.previous() + ", commit " + append.commit() + " (term " + append.term()
+            return what + " after " + append.previous() + ", commit " + append.commit() + " (term " + append.term()
                     + ")";
         }
         if (rpc instanceof LogRpc.Matched reply) {
@@ -129,13 +130,14 @@ final class ScenarioFormatter {
         if (rpc instanceof LogRpc.SnapshotOffer offer) {
             return "pull " + of(offer.snapshot()) + " (term " + offer.term() + ")";
         }
-        if (rpc instanceof LogRpc.Distrusted said) {
-            return "you had acknowledged " + said.acknowledged() + ", and do not count (term " + said.term() + ")";
+        if (rpc instanceof LogRpc.Distrusted distrusted) {
+            return "not counted: lost entries acknowledged up to " + distrusted.acknowledged() + " (term "
+                    + distrusted.term() + ")";
         }
         if (rpc instanceof LogRpc.TypesKnown known) {
-            return "I know " + known.types() + " (term " + known.term() + ")";
+            return "known types " + known.types() + " (term " + known.term() + ")";
         }
-        return "refused, it is term " + rpc.term() + " here";
+        return "refused, current term is " + rpc.term();
     }
 
     private String client(ClientRpc rpc) {
@@ -144,7 +146,7 @@ final class ScenarioFormatter {
         }
         if (rpc instanceof ClientRpc.Propose ask) {
             StringJoiner words = new StringJoiner(", ", "propose ", "");
-            ask.proposals().forEach(each -> words.add("serial " + each.serial() + ": " + command(each.command())));
+            ask.proposals().forEach(each -> words.add("sequence " + each.serial() + ": " + command(each.command())));
             return words.toString();
         }
         if (rpc instanceof ClientRpc.Opened reply) {
@@ -154,13 +156,13 @@ final class ScenarioFormatter {
             StringJoiner words = new StringJoiner(", ");
             reply.outcomes()
                     .forEach(each -> words.add(
-                            "serial " + each.serial() + " at index " + each.index() + ": " + of(each.reply())));
+                            "sequence " + each.serial() + " at index " + each.index() + ": " + of(each.reply())));
             return words.toString();
         }
         if (rpc instanceof ClientRpc.Refused reply) {
-            String what = reply.serials().isEmpty() ? "the session" : "serials " + reply.serials();
+            String what = reply.serials().isEmpty() ? "the session" : "sequences " + reply.serials();
             return "refused " + what + hint(reply.refusal(), reply.leader())
-                    + (reply.surely() ? ", this copy is surely gone" : ", this copy may still commit");
+                    + (reply.surely() ? ", this copy cannot commit" : ", this copy may still commit");
         }
         if (rpc instanceof ClientRpc.ReadIndex ask) {
             return "read " + ask.id() + ": from which index?";
@@ -185,7 +187,7 @@ final class ScenarioFormatter {
         return ": " + why + (leader == null ? "" : ", ask " + leader);
     }
 
-    /** A reply as a caller sees it. */
+    /** Formats a reply as the client sees it. */
     String of(Reply reply) {
         if (reply instanceof Reply.Replied replied) {
             return String.valueOf(codec.decode(replied.value()));
@@ -196,7 +198,7 @@ final class ScenarioFormatter {
     }
 
     private String command(Encoded command) {
-        return command.manifest().equals(NOBODYS) ? "nobody's command" : String.valueOf(codec.decode(command));
+        return command.manifest().equals(FILLER_MANIFEST) ? "filler command" : String.valueOf(codec.decode(command));
     }
 
     String of(Entry entry) {
@@ -213,35 +215,35 @@ final class ScenarioFormatter {
         return entry.id() + " no-op";
     }
 
-    /** What entries are about; of those that nobody waits for the ids alone. */
+    /** Formats entries with their contents, but filler commands only by their ids. */
     String contents(List<Entry> entries) {
         StringJoiner words = new StringJoiner(", ");
-        List<EntryId> nobodys = new ArrayList<>();
+        List<EntryId> fillers = new ArrayList<>();
         for (Entry entry : entries) {
-            if (isNobodys(entry)) {
-                nobodys.add(entry.id());
+            if (isFiller(entry)) {
+                fillers.add(entry.id());
             } else {
-                flush(nobodys, words);
+                flush(fillers, words);
                 words.add(of(entry));
             }
         }
-        flush(nobodys, words);
+        flush(fillers, words);
         return words.toString();
     }
 
-    private static void flush(List<EntryId> nobodys, StringJoiner words) {
-        if (!nobodys.isEmpty()) {
-            words.add(ids(nobodys));
-            nobodys.clear();
+    private static void flush(List<EntryId> fillers, StringJoiner words) {
+        if (!fillers.isEmpty()) {
+            words.add(ids(fillers));
+            fillers.clear();
         }
     }
 
-    private static boolean isNobodys(Entry entry) {
+    private static boolean isFiller(Entry entry) {
         return entry.payload() instanceof Payload.Proposed proposed
-                && proposed.command().manifest().equals(NOBODYS);
+                && proposed.command().manifest().equals(FILLER_MANIFEST);
     }
 
-    /** Ids in runs of one term: {@code 4..6@2 7@3}. */
+    /** Formats ids as ranges per term: {@code 4..6@2 7@3}. */
     static String ids(List<EntryId> ids) {
         List<String> runs = new ArrayList<>();
         int first = 0;

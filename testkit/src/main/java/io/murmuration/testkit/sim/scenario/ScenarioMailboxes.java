@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What waits inside one node: messages of its actors to each other, and a sync of its disk. Mutable. */
+/** Holds what is pending within one node: messages between its actors, and an fsync. Not thread-safe. */
 final class ScenarioMailboxes {
     private final List<Local> waiting = new ArrayList<>();
     private final Set<Path> held = new HashSet<>();
     private boolean syncs;
-    private boolean flushesByItself = true;
-    private boolean deletesByItself = true;
+    private boolean autoFlush = true;
+    private boolean autoDelete = true;
 
     /**
-     * From one actor of a node to another one.
+     * The path from one actor of a node to another.
      *
-     * @param from who says something
-     * @param to who hears it
+     * @param from the sender
+     * @param to the receiver
      */
     record Path(ActorKind from, ActorKind to) {
         @Override
@@ -29,16 +29,16 @@ final class ScenarioMailboxes {
     }
 
     /**
-     * A message in a mailbox, or a deed of the node itself ({@link Runnable}).
+     * A message in a mailbox, or an action of the node itself ({@link Runnable}).
      *
-     * @param path whose
-     * @param life the life of the receiver that is meant
-     * @param message what it says
+     * @param path the sender and receiver
+     * @param instance the instance of the receiver that it is addressed to
+     * @param message the content
      */
-    record Local(Path path, long life, Object message) {}
+    record Local(Path path, long instance, Object message) {}
 
-    /** Something that happens beside the actors, unless the process ends before. */
-    record Aside(String what, Runnable end) {
+    /** A background task, which completes unless the process dies first. */
+    record BackgroundTask(String what, Runnable end) {
         @Override
         public String toString() {
             return what;
@@ -49,7 +49,7 @@ final class ScenarioMailboxes {
         waiting.add(local);
     }
 
-    /** The next one that is not held, taken away; null if there is none. */
+    /** Removes and returns the next message that is not held, or null if there is none. */
     @Nullable
     Local next() {
         for (int at = 0; at < waiting.size(); at++) {
@@ -60,7 +60,7 @@ final class ScenarioMailboxes {
         return null;
     }
 
-    /** The next one of a path, held or not, taken away; null if there is none. */
+    /** Removes and returns the next message of a path, held or not, or null if there is none. */
     @Nullable
     Local next(Path path) {
         for (int at = 0; at < waiting.size(); at++) {
@@ -83,41 +83,41 @@ final class ScenarioMailboxes {
         held.add(path);
     }
 
-    /** Whether this path was held. */
+    /** Releases a path and returns whether it was held. */
     boolean release(Path path) {
         return held.remove(path);
     }
 
-    /** The disk has something to sync. */
+    /** Marks an fsync as pending. */
     void sync() {
         syncs = true;
     }
 
-    /** Whether there is something to sync, which the caller does now. */
+    /** Returns whether an fsync was pending, and clears it. The caller must perform it. */
     boolean takeSync() {
         boolean there = syncs;
         syncs = false;
         return there;
     }
 
-    boolean flushesByItself() {
-        return flushesByItself;
+    boolean autoFlush() {
+        return autoFlush;
     }
 
-    void flushesByItself(boolean now) {
-        flushesByItself = now;
+    void autoFlush(boolean now) {
+        autoFlush = now;
     }
 
-    /** Whether the Store deletes what it needs no more. */
-    boolean deletesByItself() {
-        return deletesByItself;
+    /** Whether the Store deletes obsolete records. */
+    boolean autoDelete() {
+        return autoDelete;
     }
 
-    void deletesByItself(boolean now) {
-        deletesByItself = now;
+    void autoDelete(boolean now) {
+        autoDelete = now;
     }
 
-    /** The process has ended, and all that was in it. */
+    /** Discards all pending work, because the process has died. */
     void clear() {
         waiting.clear();
         syncs = false;

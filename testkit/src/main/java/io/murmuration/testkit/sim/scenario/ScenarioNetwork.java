@@ -11,37 +11,37 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What lies between the nodes: messages in the order in which they were sent, links that are cut or held. Mutable. */
+/** Holds the pending messages between nodes, in the order sent, and the cut and held links. Not thread-safe. */
 final class ScenarioNetwork {
-    /** The name that stands for every node. */
+    /** The wildcard that matches every node. */
     static final String ANY = "*";
 
-    private final List<Letter> letters = new ArrayList<>();
+    private final List<Envelope> envelopes = new ArrayList<>();
     private final Set<String> cut = new HashSet<>();
     private final Set<Link> held = new HashSet<>();
 
     /**
-     * A message on its way.
+     * A pending message.
      *
      * @param from the sending node
      * @param to the receiving node
-     * @param actor who receives it there
-     * @param message what it says
+     * @param actor the receiving actor
+     * @param message the content
      */
-    record Letter(SimNode from, SimNode to, ActorKind actor, Wire message) {}
+    record Envelope(SimNode from, SimNode to, ActorKind actor, Wire message) {}
 
     /**
-     * Some of the ways between nodes.
+     * A pattern that selects messages between nodes.
      *
      * @param from a node, or {@link #ANY}
      * @param to a node, or {@link #ANY}
-     * @param actor who receives, or null for all
+     * @param actor the receiving actor, or null for all
      */
     record Link(String from, String to, @Nullable ActorKind actor) {
-        boolean covers(Letter letter) {
-            return (from.equals(ANY) || from.equals(letter.from().name()))
-                    && (to.equals(ANY) || to.equals(letter.to().name()))
-                    && (actor == null || actor == letter.actor());
+        boolean covers(Envelope envelope) {
+            return (from.equals(ANY) || from.equals(envelope.from().name()))
+                    && (to.equals(ANY) || to.equals(envelope.to().name()))
+                    && (actor == null || actor == envelope.actor());
         }
 
         @Override
@@ -50,8 +50,8 @@ final class ScenarioNetwork {
         }
     }
 
-    void add(Letter letter) {
-        letters.add(letter);
+    void add(Envelope envelope) {
+        envelopes.add(envelope);
     }
 
     boolean isCut(String from, String to) {
@@ -70,34 +70,34 @@ final class ScenarioNetwork {
         held.add(link);
     }
 
-    /** Whether this very link was held. */
+    /** Releases a link and returns whether exactly this pattern was held. */
     boolean release(Link link) {
         return held.remove(link);
     }
 
-    /** What lies there and is meant, in the order in which it was sent; what is held only if it is meant expressly. */
-    List<Letter> lying(Predicate<Letter> meant, boolean alsoHeld) {
-        List<Letter> found = new ArrayList<>();
-        for (Letter letter : letters) {
-            if (meant.test(letter) && (alsoHeld || held.stream().noneMatch(link -> link.covers(letter)))) {
-                found.add(letter);
+    /** Returns the pending messages that match, in the order sent. Held ones are included only on request. */
+    List<Envelope> pending(Predicate<Envelope> selected, boolean alsoHeld) {
+        List<Envelope> found = new ArrayList<>();
+        for (Envelope envelope : envelopes) {
+            if (selected.test(envelope) && (alsoHeld || held.stream().noneMatch(link -> link.covers(envelope)))) {
+                found.add(envelope);
             }
         }
         return found;
     }
 
-    /** Takes this letter away, known as an object: another may say the same. */
-    void take(Letter letter) {
-        for (int at = 0; at < letters.size(); at++) {
-            if (isSame(letters.get(at), letter)) {
-                letters.remove(at);
+    /** Removes a message by identity, because another one may be equal to it. */
+    void take(Envelope envelope) {
+        for (int at = 0; at < envelopes.size(); at++) {
+            if (isSame(envelopes.get(at), envelope)) {
+                envelopes.remove(at);
                 return;
             }
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Two equal messages are still two.
-    private static boolean isSame(Letter one, Letter other) {
+    @SuppressWarnings("ReferenceEquality") // Equal messages are distinct deliveries.
+    private static boolean isSame(Envelope one, Envelope other) {
         return one == other;
     }
 }

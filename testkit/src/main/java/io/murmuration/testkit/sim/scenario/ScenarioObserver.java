@@ -30,12 +30,15 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Tells what happens, and has all of it checked by the same {@link InvariantChecker} as every simulation. Mutable. */
+/**
+ * Writes events to the transcript and passes them to the {@link InvariantChecker} that random runs also use. Not
+ * thread-safe.
+ */
 final class ScenarioObserver implements SimObserver {
     private final InvariantChecker checker;
     private final ScenarioTranscript transcript;
     private final ScenarioFormatter formatter;
-    /** By node: what its log in memory holds, to tell what is replaced. */
+    /** By node: the entries of its in-memory log, to report which ones are replaced. */
     private final Map<String, NavigableMap<Long, EntryId>> logs = new HashMap<>();
 
     private boolean reading;
@@ -46,7 +49,7 @@ final class ScenarioObserver implements SimObserver {
         this.formatter = formatter;
     }
 
-    /** Whether a journal is being read, so that what is durable in it was told before. */
+    /** Sets whether a journal is being recovered. Its records are then not reported as durable again. */
     void reading(boolean now) {
         reading = now;
     }
@@ -68,7 +71,7 @@ final class ScenarioObserver implements SimObserver {
 
     @Override
     public void became(SimNode node, Role role, long term) {
-        transcript.happened(node.name(), ActorKind.ELECTION.word(), "becomes " + role.word() + " of term " + term);
+        transcript.event(node.name(), ActorKind.ELECTION.word(), "becomes " + role.word() + " of term " + term);
         checker.became(node, role, term);
     }
 
@@ -96,7 +99,7 @@ final class ScenarioObserver implements SimObserver {
 
     @Override
     public void taken(SimNode node, Image<?> image) {
-        transcript.happened(node.name(), "machine", "takes a snapshot at " + image.last());
+        transcript.event(node.name(), "machine", "takes a snapshot at " + image.last());
         checker.taken(node, image);
     }
 
@@ -104,30 +107,29 @@ final class ScenarioObserver implements SimObserver {
         NavigableMap<Long, EntryId> log = log(node);
         NavigableMap<Long, EntryId> replaced = log.tailMap(appended.first().index(), true);
         String what = formatter.contents(appended.entries());
-        what = replaced.isEmpty() ? "appends " + what : "replaces " + ids(replaced) + " by " + what;
+        what = replaced.isEmpty() ? "appends " + what : "replaces " + ids(replaced) + " with " + what;
         replaced.clear();
         appended.entries().forEach(entry -> log.put(entry.index(), entry.id()));
-        transcript.happened(node.name(), ActorKind.LOG.word(), what);
+        transcript.event(node.name(), ActorKind.LOG.word(), what);
     }
 
     private void drops(SimNode node, EntryId base) {
         NavigableMap<Long, EntryId> dropped = log(node).headMap(base.index(), true);
-        transcript.happened(
-                node.name(), ActorKind.LOG.word(), "drops " + ids(dropped) + ", which its snapshot includes");
+        transcript.event(node.name(), ActorKind.LOG.word(), "drops " + ids(dropped) + ", which its snapshot includes");
         dropped.clear();
     }
 
     private void installs(SimNode node, SnapshotInstalled installed) {
         NavigableMap<Long, EntryId> log = log(node);
         EntryId kept = installed.kept();
-        String rest = kept == null ? "" : ", keeps what follows up to " + kept;
+        String rest = kept == null ? "" : ", keeps later entries up to " + kept;
         log.headMap(installed.base().last().index(), true).clear();
         if (kept == null) {
-            rest = log.isEmpty() ? "" : ", throws away " + ids(log);
+            rest = log.isEmpty() ? "" : ", discards " + ids(log);
             log.clear();
         }
         String what = "installs the snapshot at " + installed.base().last() + rest;
-        transcript.happened(node.name(), ActorKind.LOG.word(), what);
+        transcript.event(node.name(), ActorKind.LOG.word(), what);
     }
 
     private NavigableMap<Long, EntryId> log(SimNode node) {
@@ -142,9 +144,9 @@ final class ScenarioObserver implements SimObserver {
     public void durable(SimNode node, List<StoreRecord> records) {
         for (StoreRecord record : records) {
             if (!reading && record instanceof StoreRecord.Founded) {
-                transcript.happened(node.name(), ActorKind.GROUP.word(), "belongs to the group");
+                transcript.event(node.name(), ActorKind.GROUP.word(), "belongs to the group");
             } else if (!reading && !(record instanceof StoreRecord.Prepared)) {
-                transcript.happened(node.name(), ActorKind.STORE.word(), "has on disk: " + of(record));
+                transcript.event(node.name(), ActorKind.STORE.word(), "has on disk: " + of(record));
             }
         }
         checker.durable(node, records);
@@ -190,22 +192,22 @@ final class ScenarioObserver implements SimObserver {
         recovered.entries().forEach(entry -> log.put(entry.index(), entry.id()));
         logs.put(node.name(), log);
         if (recovered.group() != null) {
-            transcript.happened(
+            transcript.event(
                     node.name(),
                     ActorKind.STORE.word(),
                     "reads its journal: " + of(recovered.ballot()) + ", log " + (log.isEmpty() ? "empty" : ids(log))
-                            + behind(recovered.base()));
+                            + after(recovered.base()));
         }
         checker.recovered(node, recovered);
     }
 
-    private static String behind(EntryId base) {
-        return base.equals(EntryId.NONE) ? "" : " behind " + base;
+    private static String after(EntryId base) {
+        return base.equals(EntryId.NONE) ? "" : " after " + base;
     }
 
     @Override
     public void committed(SimNode node, List<Entry> entries) {
-        transcript.happened(
+        transcript.event(
                 node.name(),
                 ActorKind.LOG.word(),
                 "commits "
@@ -224,22 +226,23 @@ final class ScenarioObserver implements SimObserver {
                 ? ScenarioAdminRequests.of(call.order)
                 : call.command != null ? call.command.toString() : call.local ? "local read" : "read";
         String answer = answer(call);
-        transcript.happened(
+        transcript.event(
                 call.node,
                 "caller " + call.caller,
                 switch (call.status) {
                     case OPEN -> "waits";
                     case OK ->
-                        "is told " + answer + (call.order == null ? " at index " + call.index : "") + " (" + what + ")";
-                    case FAILED -> "is told NOT APPLIED (" + what + "): " + firstSentence(answer);
-                    case UNKNOWN -> "is told UNKNOWN (" + what + "): " + firstSentence(answer);
+                        "receives " + answer + (call.order == null ? " at index " + call.index : "") + " (" + what
+                                + ")";
+                    case FAILED -> "receives NOT APPLIED (" + what + "): " + firstSentence(answer);
+                    case UNKNOWN -> "receives UNKNOWN (" + what + "): " + firstSentence(answer);
                 });
         checker.ended(call);
     }
 
     private String answer(SimCall call) {
         if (call.answer instanceof Members members) {
-            return "the members are " + ScenarioAdminRequests.of(members);
+            return "members " + ScenarioAdminRequests.of(members);
         }
         return call.answer instanceof Reply reply ? formatter.of(reply) : String.valueOf(call.answer);
     }

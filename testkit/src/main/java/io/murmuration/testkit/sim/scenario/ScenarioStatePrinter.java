@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** How nodes look at one moment. */
+/** Prints the current state of nodes to the transcript. */
 final class ScenarioStatePrinter {
     private static final int NAME = 7;
 
     private ScenarioStatePrinter() {}
 
-    /** Role, term, log, commit and state of each, one line each. */
+    /** Prints one line per node with its role, term, log position, commit index and state. */
     static void status(List<SimNode> nodes, ScenarioTranscript transcript) {
         nodes.forEach(node -> transcript.plain(ScenarioTranscript.padded(node.name(), NAME) + status(node)));
     }
@@ -29,7 +29,7 @@ final class ScenarioStatePrinter {
         ReplicatedLog log = node.log();
         Machine<?> machine = node.machine();
         if (!node.up()) {
-            return "does not run";
+            return "is not running";
         }
         if (election == null || log == null || machine == null) {
             return node.obstacle();
@@ -42,7 +42,7 @@ final class ScenarioStatePrinter {
                 + ", commit " + log.commit() + ", " + state;
     }
 
-    /** Every entry of one log. */
+    /** Prints every entry of one log. */
     static void log(SimNode node, ScenarioFormatter formatter, ScenarioTranscript transcript) {
         if (!base(node).equals(EntryId.NONE)) {
             transcript.plain("(nothing up to " + base(node) + ")");
@@ -50,7 +50,7 @@ final class ScenarioStatePrinter {
         entries(node).forEach(entry -> transcript.plain(formatter.of(entry)));
     }
 
-    /** The terms of all logs below each other, as in figure 7; a bar stands behind what a node knows as committed. */
+    /** Prints the terms of all logs, as in figure 7 of the Raft paper. A bar follows each node's commit index. */
     static void logs(List<SimNode> nodes, ScenarioTranscript transcript) {
         long longest = nodes.stream()
                 .mapToLong(node -> base(node).index() + entries(node).size())
@@ -102,7 +102,7 @@ final class ScenarioStatePrinter {
         return replay.result();
     }
 
-    /** What each node has on disk that can be read, and who of its Gateways has a session as its Machine knows. */
+    /** Prints each node's readable snapshots and where its log starts. */
     static void snapshots(List<SimNode> nodes, ScenarioTranscript transcript) {
         for (SimNode node : nodes) {
             StringJoiner held = new StringJoiner(", ");
@@ -110,11 +110,11 @@ final class ScenarioStatePrinter {
             String what = held.length() == 0 ? "no snapshot" : "snapshot at " + held;
             EntryId base = base(node);
             transcript.plain(ScenarioTranscript.padded(node.name(), NAME) + what + ", log "
-                    + (base.equals(EntryId.NONE) ? "from the beginning" : "behind " + base));
+                    + (base.equals(EntryId.NONE) ? "from the beginning" : "after " + base));
         }
     }
 
-    /** The open sessions as a node's Machine knows them. */
+    /** Prints the open sessions in each node's Machine. */
     static void sessions(List<SimNode> nodes, ScenarioTranscript transcript) {
         for (SimNode node : nodes) {
             Machine<?> machine = node.machine();

@@ -7,14 +7,14 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The timers of all nodes. Mutable. They ring only when a script lets time pass. */
+/** Holds the timers of all nodes. They fire only when a script advances time. Not thread-safe. */
 final class ScenarioTimers {
     private final List<Timer> timers = new ArrayList<>();
 
-    /** The timer of one instance of an actor, by its node's clock. */
-    record Timer(SimNode node, ActorKind actor, long life, long local) {
-        boolean isMeant() {
-            return node.hears(actor) && node.lifeOf(actor) == life && node.armed(actor, local);
+    /** The timer of one instance of an actor. Its deadline is on the node's clock. */
+    record Timer(SimNode node, ActorKind actor, long instance, long local) {
+        boolean isArmed() {
+            return node.hears(actor) && node.lifeOf(actor) == instance && node.armed(actor, local);
         }
     }
 
@@ -26,15 +26,15 @@ final class ScenarioTimers {
         timers.remove(timer);
     }
 
-    /** The process has ended. */
+    /** Removes the timers of a process that has died. */
     void forget(SimNode node) {
         timers.removeIf(timer -> timer.node().number() == node.number());
     }
 
-    /** The next one of any node, if it rings by then. */
+    /** Returns the earliest timer of any node that is due by {@code end}, or null. */
     @Nullable
     Timer next(long end, long now) {
-        timers.removeIf(timer -> !timer.isMeant());
+        timers.removeIf(timer -> !timer.isArmed());
         return timers.stream()
                 .filter(timer -> due(timer, now) <= end)
                 .min(Comparator.<Timer>comparingLong(timer -> due(timer, now))
@@ -43,10 +43,10 @@ final class ScenarioTimers {
                 .orElse(null);
     }
 
-    /** The next one of a node, if it rings by then, as the node's clock says. */
+    /** Returns the node's earliest timer that is due by the given time on its own clock, or null. */
     @Nullable
     Timer next(SimNode node, long endOfNode) {
-        timers.removeIf(timer -> !timer.isMeant());
+        timers.removeIf(timer -> !timer.isArmed());
         return timers.stream()
                 .filter(timer -> timer.node().number() == node.number() && timer.local() - endOfNode <= 0)
                 .min(Comparator.<Timer>comparingLong(timer -> timer.local() - node.nanos())
@@ -54,7 +54,7 @@ final class ScenarioTimers {
                 .orElse(null);
     }
 
-    /** When it rings, in the world's time, if the node's clock does not go on alone before. */
+    /** Returns the global time at which the timer is due, unless the node's clock is advanced separately. */
     static long due(Timer timer, long now) {
         return timer.node().clock().when(timer.local(), now);
     }

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a command of a script has led to, one aligned line for each event that matters. Mutable.
+ * Collects the output of a script's command, one aligned line per event. Not thread-safe.
  *
- * <p>Events of one round are concurrent unless they happen on one node, so those that say the same are told together:
- * {@code n1 -> n2 n3}, or {@code n2 n3 -> n1}. What happened on one node is never told in another order. A summary, for
- * commands that let much time pass, tells each line once, where it came first, and how often.
+ * <p>Events of one round are concurrent unless they happen on the same node, so identical ones share a line: {@code n1
+ * -> n2 n3}, or {@code n2 n3 -> n1}. The events of one node keep their order. A summary, for commands that advance time
+ * a lot, prints each line once, at its first occurrence, with a count.
  */
 final class ScenarioTranscript {
     private static final int WHO = 20;
@@ -24,7 +24,7 @@ final class ScenarioTranscript {
     private boolean summary;
     private String time = "";
 
-    /** One line: from several to one, from one to several, or what happened on several. */
+    /** One line: a message from several nodes to one or from one to several, or an event on several nodes. */
     private static final class Line {
         final String time;
         final String arrow;
@@ -39,11 +39,11 @@ final class ScenarioTranscript {
             this.text = text;
         }
 
-        boolean says(String anArrow, String aText) {
+        boolean matches(String anArrow, String aText) {
             return arrow.equals(anArrow) && text.equals(aText);
         }
 
-        /** Whether it stays a line of one sender or one place, so that it says nothing that did not happen. */
+        /** Whether the line would keep a single sender or a single receiver, so that it implies no false pair. */
         boolean takes(String sender, String place) {
             boolean fansOut = senders.size() <= 1 && (senders.isEmpty() ? sender.isEmpty() : senders.contains(sender));
             boolean fansIn = places.size() == 1 && places.contains(place);
@@ -77,20 +77,20 @@ final class ScenarioTranscript {
         }
     }
 
-    /** A command begins. */
+    /** Starts the output of a command. */
     void begin(boolean asSummary) {
         summary = asSummary;
         time = "";
         newRound();
     }
 
-    /** What follows may depend on what was told before. */
+    /** Starts a round. Later events may depend on earlier ones, so they do not share their lines. */
     void newRound() {
         round = lines.size();
         lastOf.clear();
     }
 
-    /** What follows happens so long after the command began. */
+    /** Sets the time of the following events, relative to the start of the command. */
     void at(long nanos) {
         time = padded(
                 "+"
@@ -99,17 +99,17 @@ final class ScenarioTranscript {
                 10);
     }
 
-    /** A message between nodes arrives, or does not. */
-    void said(String from, String to, boolean arrives, String actor, String what) {
-        tell(from, arrives ? " -> " : " -x ", to, padded(actor, ACTOR) + what);
+    /** Records that a message between nodes was delivered or lost. */
+    void message(String from, String to, boolean arrives, String actor, String what) {
+        record(from, arrives ? " -> " : " -x ", to, padded(actor, ACTOR) + what);
     }
 
-    /** Something happens on a node. */
-    void happened(String node, String actor, String what) {
-        tell("", "", node, padded(actor, ACTOR) + what);
+    /** Records an event on a node. */
+    void event(String node, String actor, String what) {
+        record("", "", node, padded(actor, ACTOR) + what);
     }
 
-    /** A line that is no event. */
+    /** Adds a line that is not an event. */
     void plain(String text) {
         Line line = new Line("", "", "");
         line.add("", text);
@@ -118,16 +118,16 @@ final class ScenarioTranscript {
         lastOf.clear();
     }
 
-    /** What was told since the last call. */
+    /** Removes and returns the lines added since the last call. */
     List<String> take() {
-        List<String> told =
+        List<String> result =
                 lines.stream().map(line -> line.words().stripTrailing()).toList();
         lines.clear();
         newRound();
-        return told;
+        return result;
     }
 
-    private void tell(String sender, String arrow, String place, String text) {
+    private void record(String sender, String arrow, String place, String text) {
         int at = find(sender, arrow, place, text);
         if (at < 0) {
             at = lines.size();
@@ -144,7 +144,7 @@ final class ScenarioTranscript {
         }
         for (int at = Math.max(round, lastOf.getOrDefault(place, 0)); at < lines.size(); at++) {
             Line line = lines.get(at);
-            if (line.says(arrow, text) && !line.holds(sender, place) && line.takes(sender, place)) {
+            if (line.matches(arrow, text) && !line.holds(sender, place) && line.takes(sender, place)) {
                 return at;
             }
         }
@@ -153,7 +153,7 @@ final class ScenarioTranscript {
 
     private int findAgain(String sender, String arrow, String place, String text) {
         for (int at = 0; at < lines.size(); at++) {
-            if (lines.get(at).says(arrow, text) && lines.get(at).holds(sender, place)) {
+            if (lines.get(at).matches(arrow, text) && lines.get(at).holds(sender, place)) {
                 return at;
             }
         }

@@ -42,7 +42,7 @@ final class ScenarioTest {
         if (Boolean.getBoolean("scenarios.rewrite")) {
             Files.writeString(file, told);
         } else if (!told.equals(recorded)) {
-            fail(name + " tells something else than what is recorded (-). If that is meant, record it anew with"
+            fail(name + " differs from its recorded output (-). If that is intended, record it again with"
                     + " -Dscenarios.rewrite=true and read the difference.\n"
                     + difference(recorded.lines().toList(), told.lines().toList()));
         }
@@ -83,7 +83,7 @@ final class ScenarioTest {
     }
 
     @Test
-    void endsTheWorldAtAViolatedInvariant() {
+    void stopsTheScriptAtAViolatedInvariant() {
         String script = """
                 add-nodes 3
                 quietly found
@@ -99,34 +99,34 @@ final class ScenarioTest {
 
         assertThat(told)
                 .contains("VIOLATED NEVER_FORGETS", "must hold: What a journal says after a restart")
-                .endsWith("status\n    (the world has ended: an invariant does not hold)\n");
+                .endsWith("status\n    (the script has stopped: an invariant was violated)\n");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "elect n1 | There is no command 'elect'",
-                "deliver n1->n2 | Of n1->n2 there are only 0 messages",
-                "deliver n1 | does not say who and whom",
+                "deliver n1->n2 | n1->n2 has only 0 pending messages",
+                "deliver n1 | does not name a sender and a receiver",
                 "deliver n1->n9 | There is no node n9",
                 "deliver n1->n2 moon | There is no actor 'moon'",
-                "tick 5 | is no duration",
-                "propose n1 add x many | is no number",
-                "propose n1 sub x 5 | is 'add' or 'put'",
-                "propose n1 | lacks add or put",
-                "start n1 | runs already",
+                "tick 5 | is not a duration",
+                "propose n1 add x many | is not a number",
+                "propose n1 sub x 5 | must be 'add' or 'put'",
+                "propose n1 | is missing add or put",
+                "start n1 | is already running",
                 "wipe n1 | crash it first",
                 "flush n1 | has nothing to sync",
                 "crash n1 keep 7 | Only 0 records",
                 "release n1->n2 | is not held",
-                "heal n1 | ends too late",
-                "auto-flush maybe | says on or off",
-                "cut n1 n2 | cut says",
-                "damage n1 | has no snapshot that could be damaged",
+                "heal n1 | has an unexpected argument 'n1'",
+                "auto-flush maybe | takes on or off",
+                "cut n1 n2 | cut takes",
+                "damage n1 | has no snapshot to damage",
                 "bounds moon 5 | There is no bound 'moon'",
-                "bounds idle 5 | is no duration",
-                "bounds chunk | lacks how many bytes",
-                "add-nodes 3 | are added once",
+                "bounds idle 5 | is not a duration",
+                "bounds chunk | is missing a number of bytes",
+                "add-nodes 3 | can be used only once",
             })
     void refusesAWrongCommandWithItsLine(String commandAndReason) {
         String[] parts = commandAndReason.split(" \\| ", -1);
@@ -160,7 +160,7 @@ final class ScenarioTest {
 
         List<String> told = Scenario.run(script).lines().toList();
 
-        String held = "    n1 -> n2            election   would you vote for me in term 1? (last 0@0)";
+        String held = "    n1 -> n2            election   request pre-vote for term 1 (last 0@0)";
         assertThat(told.subList(told.indexOf("pool"), told.indexOf("release n1->n2 election")))
                 .contains(held);
         assertThat(told.subList(told.lastIndexOf("stabilize"), told.lastIndexOf("pool")))
