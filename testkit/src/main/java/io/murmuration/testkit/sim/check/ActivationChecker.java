@@ -14,10 +14,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks {@link Invariant#FEATURE_LEVEL} for one group. Mutable. */
+/** Checks {@link Invariant#FEATURE_LEVEL} for one group. Not thread-safe. */
 final class ActivationChecker {
 
-    /** A confirmation is good for one election timeout by the leader's clock, which may run slow. */
+    /** A confirmation is valid for one election timeout on the leader's clock, which may run slow. */
     private static final double CONFIRMATION_TIMEOUTS = 1.2;
 
     private final SimGroup group;
@@ -39,7 +39,7 @@ final class ActivationChecker {
         }
     }
 
-    /** A follower confirms within a step, and may die before its end. */
+    /** A follower may crash after it confirms but before its step ends. */
     void says(SimNode node, LogRpc message) {
         if (message instanceof LogRpc.LevelConfirmed) {
             stepped(node);
@@ -71,7 +71,7 @@ final class ActivationChecker {
             if (entry.payload() instanceof Payload.MembersSet set) {
                 require(
                         set.members().featureLevel() >= committedLevel,
-                        "The feature level falls at " + entry.id() + ".");
+                        "The feature level decreased at " + entry.id() + ".");
                 committedLevel = set.members().featureLevel();
             } else if (entry.payload() instanceof Payload.Proposed proposed) {
                 require(
@@ -88,8 +88,8 @@ final class ActivationChecker {
                         && leader.environment().now() - at
                                 <= CONFIRMATION_TIMEOUTS
                                         * group.electionTimeout().toNanos(),
-                leader.name() + " activates a feature level at " + entry.id() + ", which " + member.node()
-                        + " has not allowed within the last election timeout.");
+                leader.name() + " activated a feature level at " + entry.id() + ", which " + member.node()
+                        + " did not allow within the last election timeout.");
     }
 
     private static void require(boolean holds, String otherwise) {

@@ -3,11 +3,11 @@ package io.murmuration.testkit.sim.check;
 import io.murmuration.testkit.sim.node.SimCall;
 import java.util.List;
 
-/** All that was asked so far, and who wants to hear when a call has ended. */
+/** Records the calls of a run and is notified when each one ends. */
 public interface CallLog {
-    /** Every call, in the order in which they were made. */
+    /** All calls, in the order in which they were made. */
     List<SimCall> history();
 
-    /** The call has its answer, or its failure. */
+    /** The call has completed or failed. */
     void ended(SimCall call);
 }

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Which members are in force in each node's log (§6: committed or not), as seen from outside. Mutable. */
+/** Tracks each node's current configuration: the latest in its log, committed or not (§6). Not thread-safe. */
 public final class ConfigurationTracker {
-    /** By node: the members in force after its last step; none while its replica does not run. */
+    /** By node: the configuration after its last step, or none before its replica first starts. */
     private final Members[] before;
-    /** By node: the members in force by now, within a step. */
+    /** By node: the current configuration, including changes within this step. */
     private final Members[] inForce;
 
     private Members founders = Members.NONE;
@@ -30,7 +30,7 @@ public final class ConfigurationTracker {
         founders = members;
     }
 
-    /** Whom the founders named, or nobody before. */
+    /** The initial members, or none before bootstrap. */
     Members founders() {
         return founders;
     }
@@ -47,12 +47,15 @@ public final class ConfigurationTracker {
         return inForce[node.number()];
     }
 
-    /** The members that a node may have counted by in the step that it is in: it may change them behind a decision. */
+    /**
+     * The configurations that a node may have used for a quorum in this step, since it may change them after a
+     * decision.
+     */
     Set<Members> countedBy(SimNode node) {
         return new LinkedHashSet<>(List.of(before[node.number()], inForce[node.number()]));
     }
 
-    /** All that are in force anywhere. */
+    /** The initial configuration and those that any node is using. */
     public Set<Members> known() {
         Set<Members> known = new LinkedHashSet<>();
         known.add(founders);
@@ -62,7 +65,10 @@ public final class ConfigurationTracker {
         return known;
     }
 
-    /** Whether a majority of the old and one of the new voters can still speak for themselves, wherever they count. */
+    /**
+     * Whether a majority of the voters satisfies {@code able}. A joint configuration needs both the old and the new
+     * majority.
+     */
     public static boolean survives(Members members, Predicate<Peer> able) {
         return majority(members.voters(), able) && (members.outgoing().isEmpty() || majority(members.outgoing(), able));
     }

@@ -20,21 +20,21 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks terms, votes and leaders, by what nodes say to each other. Mutable. */
+/** Checks terms, votes and leaders, based on the messages that nodes send. Not thread-safe. */
 final class ElectionChecker {
     private final Map<Long, String> leaders = new HashMap<>();
-    /** By node: the candidate of each term that it has voted for, in this life of its disk. */
+    /** By node: the candidate that its current incarnation voted for in each term. */
     private final Map<String, Map<Long, String>> votes = new HashMap<>();
-    /** All votes that were ever given. */
+    /** Every vote cast in the run. */
     private final Set<Vote> given = new HashSet<>();
-    /** By node: the ballot that its disk would tell after a power failure. */
+    /** By node: the term and vote that would survive a power failure. */
     private final Ballot[] ballots;
-    /** By node: the highest term that it has given its vote in. */
+    /** By node: the highest term in which it has voted. */
     private final long[] fences;
-    /** By node: the highest term that its Election has said. */
-    private final long[] said;
-    /** By node: the highest term that its Election has taken, in this life of the replica. */
-    private final long[] taken;
+    /** By node: the highest term that its Election has sent. */
+    private final long[] sentTerm;
+    /** By node: the highest term that the current instance of its Election has adopted. */
+    private final long[] adoptedTerm;
 
     private final ConfigurationTracker configurations;
 
@@ -45,19 +45,19 @@ final class ElectionChecker {
         this.ballots = new Ballot[group.names().size()];
         Arrays.fill(ballots, Ballot.NONE);
         this.fences = new long[group.names().size()];
-        this.said = new long[group.names().size()];
-        this.taken = new long[group.names().size()];
+        this.sentTerm = new long[group.names().size()];
+        this.adoptedTerm = new long[group.names().size()];
         group.names().forEach(name -> votes.put(name, new HashMap<>()));
     }
 
     void says(SimNode node, String other, ElectionRpc message) {
         if (!(message instanceof ElectionRpc.PreVote)) {
-            long highest = said[node.number()];
+            long highest = sentTerm[node.number()];
             if (message.term() < highest) {
-                throw Invariant.TERM_NEVER_FALLS.violatedBy(node.name() + " says " + EventFormatter.of(message)
-                        + " after it has spoken in term " + highest + ".");
+                throw Invariant.TERM_NEVER_FALLS.violatedBy(node.name() + " sent " + EventFormatter.of(message)
+                        + " after sending a message in term " + highest + ".");
             }
-            said[node.number()] = message.term();
+            sentTerm[node.number()] = message.term();
             requireDurable(node, message.term(), message);
         }
         if (message instanceof ElectionRpc.VoteReply reply && reply.granted()) {
@@ -73,11 +73,11 @@ final class ElectionChecker {
         }
     }
 
-    /** Whatever a node says of a term, a crash must not take that term back. */
+    /** A term must be durable before it is sent, so that a crash cannot revert it. */
     void requireDurable(SimNode node, long term, Object message) {
         if (term > ballots[node.number()].term()) {
-            throw Invariant.BALLOT_FIRST.violatedBy(node.name() + " says " + EventFormatter.of(message)
-                    + ", but its disk knows " + ballots[node.number()] + ".");
+            throw Invariant.BALLOT_FIRST.violatedBy(node.name() + " sent " + EventFormatter.of(message)
+                    + ", but its durable term and vote are " + ballots[node.number()] + ".");
         }
     }
 
@@ -85,8 +85,8 @@ final class ElectionChecker {
         Ballot ballot = ballots[node.number()];
         Peer known = ballot.term() == term ? ballot.votedFor() : null;
         if (ballot.term() <= term && (known == null || !known.node().equals(candidate))) {
-            throw Invariant.BALLOT_FIRST.violatedBy(node.name() + " gives " + candidate + " its vote of term " + term
-                    + ", but its disk knows " + ballot + ".");
+            throw Invariant.BALLOT_FIRST.violatedBy(node.name() + " voted for " + candidate + " in term " + term
+                    + ", but its durable term and vote are " + ballot + ".");
         }
     }
 
@@ -101,13 +101,13 @@ final class ElectionChecker {
     private void requireFence(SimNode node, long term) {
         ReplicatedLog log = node.log();
         if (log == null || log.fence() < term) {
-            throw Invariant.FENCE.violatedBy(node.name() + " votes in term " + term + ", but its Log's fence is "
-                    + (log == null ? "gone" : log.fence()) + ".");
+            throw Invariant.FENCE.violatedBy(node.name() + " voted in term " + term + ", but its Log's fence is "
+                    + (log == null ? "missing" : log.fence()) + ".");
         }
         fences[node.number()] = Math.max(fences[node.number()], term);
     }
 
-    /** Below which term a node's Log must acknowledge nothing, since it has voted. */
+    /** The highest term in which the node has voted. Its Log must acknowledge nothing from a lower term. */
     long fence(SimNode node) {
         return fences[node.number()];
     }
@@ -116,8 +116,8 @@ final class ElectionChecker {
         given.add(new Vote(Objects.requireNonNull(node.self()), term, candidate));
         String before = votes(node).putIfAbsent(term, candidate);
         if (before != null && !before.equals(candidate)) {
-            throw Invariant.ONE_VOTE.violatedBy(
-                    node.name() + " gives " + candidate + " its vote of term " + term + ", which " + before + " has.");
+            throw Invariant.ONE_VOTE.violatedBy(node.name() + " voted for " + candidate + " in term " + term
+                    + ", but had already voted for " + before + ".");
         }
     }
 
@@ -127,7 +127,7 @@ final class ElectionChecker {
 
     void won(SimNode node, long term) {
         leads(node, term);
-        // Nobody hears a candidate's vote for itself where it is the only voter.
+        // A sole voter sends no vote request, so its own vote is recorded here.
         votes(node, term, node.name());
         requireDurableVote(node, term, node.name());
         Members members = configurations.of(node);
@@ -137,8 +137,8 @@ final class ElectionChecker {
                     .map(vote -> vote.voter().toString())
                     .sorted()
                     .toList();
-            throw Invariant.WON_BY_MAJORITY.violatedBy(
-                    node.name() + " leads term " + term + " with the votes of " + votes + ", by " + members + ".");
+            throw Invariant.WON_BY_MAJORITY.violatedBy(node.name() + " won term " + term + " with the votes of " + votes
+                    + ", which are not a quorum of " + members + ".");
         }
     }
 
@@ -151,32 +151,32 @@ final class ElectionChecker {
     }
 
     void became(SimNode node, long term) {
-        if (term < taken[node.number()]) {
+        if (term < adoptedTerm[node.number()]) {
             throw Invariant.TERM_NEVER_FALLS.violatedBy(
-                    node.name() + " goes from term " + taken[node.number()] + " to term " + term + ".");
+                    node.name() + " went back from term " + adoptedTerm[node.number()] + " to term " + term + ".");
         }
-        taken[node.number()] = term;
+        adoptedTerm[node.number()] = term;
     }
 
-    /** What it said before its end must be in what it knows now. */
+    /** The recovered term and vote must cover everything that the node sent before it stopped. */
     void recovered(SimNode node, Recovered recovered) {
         Ballot ballot = recovered.ballot();
-        taken[node.number()] = ballot.term();
-        if (ballot.term() < said[node.number()]) {
-            throw Invariant.NEVER_FORGETS.violatedBy(
-                    node.name() + " spoke in term " + said[node.number()] + ", but its journal says " + ballot + ".");
+        adoptedTerm[node.number()] = ballot.term();
+        if (ballot.term() < sentTerm[node.number()]) {
+            throw Invariant.NEVER_FORGETS.violatedBy(node.name() + " sent a message in term " + sentTerm[node.number()]
+                    + ", but its journal recovered " + ballot + ".");
         }
         String candidate = votes(node).get(ballot.term());
         String known = ballot.votedFor() == null ? null : ballot.votedFor().node();
         if (candidate != null && !candidate.equals(known)) {
-            throw Invariant.NEVER_FORGETS.violatedBy(node.name() + " gave " + candidate + " its vote of term "
-                    + ballot.term() + ", but its journal says " + ballot + ".");
+            throw Invariant.NEVER_FORGETS.violatedBy(node.name() + " voted for " + candidate + " in term "
+                    + ballot.term() + ", but its journal recovered " + ballot + ".");
         }
     }
 
-    /** Another disk is another voter. */
+    /** A node with a new disk is a different voter. */
     void wiped(SimNode node) {
-        said[node.number()] = 0;
+        sentTerm[node.number()] = 0;
         fences[node.number()] = 0;
         ballots[node.number()] = Ballot.NONE;
         votes(node).clear();

@@ -20,28 +20,28 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks that still hold during an {@code OperatorIncident}. Mutable. Index and term no longer identify an entry,
- * so it keeps the tree of all entries that were written since the incident began.
+ * Checks the invariants that still hold during an {@code OperatorIncident}. Index and term no longer identify an entry
+ * then, so it keeps a tree of all entries written since the incident began. Not thread-safe.
  */
 public final class ForkChecker implements SimObserver {
 
     private final UUID group;
     private final long start;
 
-    /** Each entry's predecessor; null if that is older than the incident, or was compacted where it was written. */
+    /** Each entry's predecessor, or null if that predates the incident or the writer had compacted it. */
     private final Map<Entry, @Nullable Entry> parents = new HashMap<>();
 
     private final Set<Long> termsLed = new HashSet<>();
     private final Map<String, Map<Long, Entry>> applied = new HashMap<>();
 
-    /** By node: the last entry that its current disk notes as committed. */
+    /** By node: the last entry that its current disk records as committed. */
     private final Map<String, Entry> noted = new HashMap<>();
 
     private @Nullable Entry committed;
     private boolean forked;
     private boolean deletionCommitted;
 
-    /** @param start the index up to which all replicas have applied the same */
+    /** @param start the index up to which all replicas have applied the same entries */
     public ForkChecker(UUID group, long start) {
         this.group = group;
         this.start = start;
@@ -88,15 +88,15 @@ public final class ForkChecker implements SimObserver {
         for (Entry entry : batch.entries()) {
             Entry known = parents.get(entry);
             if (known != null && parent != null && !known.equals(parent)) {
-                throw Invariant.LOG_MATCHING.violatedBy(node.name() + " writes " + EventFormatter.of(entry) + " after "
-                        + EventFormatter.of(parent) + ", but it was made after " + EventFormatter.of(known) + ".");
+                throw Invariant.LOG_MATCHING.violatedBy(node.name() + " wrote " + EventFormatter.of(entry) + " after "
+                        + EventFormatter.of(parent) + ", but it was created after " + EventFormatter.of(known) + ".");
             }
             parents.put(entry, known != null ? known : parent);
             parent = entry;
         }
     }
 
-    /** After a snapshot was installed, what the node applied before says nothing about its base. */
+    /** After a snapshot is installed, previously applied entries do not identify the log's base. */
     private @Nullable Entry lastApplied(SimNode node, long index) {
         Entry entry = appliedBy(node).get(index);
         return entry != null
@@ -118,8 +118,8 @@ public final class ForkChecker implements SimObserver {
             }
             Entry floor = noted.get(node.name());
             if (floor != null && conflict(floor, entry)) {
-                throw Invariant.COMMIT_SURVIVES.violatedBy(node.name() + " applies " + EventFormatter.of(entry)
-                        + ", which does not follow " + EventFormatter.of(floor) + ", noted as committed on its disk.");
+                throw Invariant.COMMIT_SURVIVES.violatedBy(node.name() + " applied " + EventFormatter.of(entry)
+                        + ", which does not follow " + EventFormatter.of(floor) + ", stored as committed on its disk.");
             }
             forked |= committed != null && conflict(committed, entry);
             committed = committed == null || entry.index() > committed.index() ? entry : committed;
@@ -159,14 +159,14 @@ public final class ForkChecker implements SimObserver {
     public void halts(SimNode node, Halt halt) {
         boolean justified = halt instanceof Halt.Fork ? forked : !group.equals(node.groupId());
         if (!justified) {
-            throw Invariant.NO_FALSE_ALARM.violatedBy(node.name() + " halts: " + halt);
+            throw Invariant.NO_FALSE_ALARM.violatedBy(node.name() + " halted: " + halt);
         }
     }
 
     @Override
     public void deleted(SimNode node) {
         if (!deletionCommitted) {
-            throw Invariant.NO_FALSE_ALARM.violatedBy(node.name() + " is erased before the deletion is committed.");
+            throw Invariant.NO_FALSE_ALARM.violatedBy(node.name() + " was erased before the deletion was committed.");
         }
     }
 
@@ -174,7 +174,7 @@ public final class ForkChecker implements SimObserver {
         return deletionCommitted;
     }
 
-    /** Whether two entries are known not to lie on one path. */
+    /** Whether two entries are known to belong to different histories. */
     private boolean conflict(Entry one, Entry other) {
         Entry earlier = one.index() < other.index() ? one : other;
         Entry later = one.index() < other.index() ? other : one;

@@ -11,29 +11,29 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Checks that heartbeats that travel with those of other groups arrive as they were said: by whom, to whom, and in
- * which group. Mutable. Where there is one group they travel by themselves.
+ * Checks that batching preserves the sender, receiver and group of each heartbeat. Heartbeats are batched only on nodes
+ * with several groups. Not thread-safe.
  */
 final class HeartbeatBatchChecker {
-    private final Set<Said> said = new HashSet<>();
+    private final Set<Sent> sent = new HashSet<>();
 
-    private record Said(Peer speaker, String listener, ElectionRpc message) {}
+    private record Sent(Peer sender, String receiver, ElectionRpc message) {}
 
     void says(SimNode node, String other, ElectionRpc message) {
-        boolean beat = message instanceof ElectionRpc.Heartbeat || message instanceof ElectionRpc.HeartbeatReply;
-        if (beat && node.host().several()) {
-            said.add(new Said(Objects.requireNonNull(node.self()), other, message));
+        boolean heartbeat = message instanceof ElectionRpc.Heartbeat || message instanceof ElectionRpc.HeartbeatReply;
+        if (heartbeat && node.host().several()) {
+            sent.add(new Sent(Objects.requireNonNull(node.self()), other, message));
         }
     }
 
     void heard(SimNode node, Wire wire) {
-        boolean beat =
+        boolean heartbeat =
                 wire.body() instanceof ElectionRpc.Heartbeat || wire.body() instanceof ElectionRpc.HeartbeatReply;
-        if (beat
+        if (heartbeat
                 && node.host().several()
-                && !said.contains(new Said(wire.from(), node.name(), (ElectionRpc) wire.body()))) {
-            throw Invariant.OWN_GROUP.violatedBy(node.label() + " is told " + EventFormatter.of(wire.body()) + " by "
-                    + wire.from() + ", who has not said that to it in this group.");
+                && !sent.contains(new Sent(wire.from(), node.name(), (ElectionRpc) wire.body()))) {
+            throw Invariant.OWN_GROUP.violatedBy(node.label() + " received " + EventFormatter.of(wire.body()) + " from "
+                    + wire.from() + ", which did not send that message to it in this group.");
         }
     }
 }

@@ -25,10 +25,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Hands what happens to those who check it: votes and terms, logs and disks, outcomes and reads. */
+/**
+ * Forwards the events of one group to the checkers for elections, logs, outcomes, leadership, heartbeats, quiescence
+ * and feature levels. Not thread-safe.
+ */
 public final class InvariantChecker implements SimObserver {
     private final CallLog callers;
-    private final Consumer<SimCall> orders;
+    private final Consumer<SimCall> adminRequests;
     private final ConfigurationTracker configurations;
     private final ElectionChecker elections;
     private final LogChecker logs;
@@ -41,20 +44,21 @@ public final class InvariantChecker implements SimObserver {
     /** By node: the commit index in its journal when its replica started. */
     private final Map<String, Long> recoveredCommit = new HashMap<>();
 
-    public InvariantChecker(SimGroup group, QuiescenceChecker quiescence, CallLog callers, Consumer<SimCall> orders) {
-        this(group, quiescence, callers, orders, null);
+    public InvariantChecker(
+            SimGroup group, QuiescenceChecker quiescence, CallLog callers, Consumer<SimCall> adminRequests) {
+        this(group, quiescence, callers, adminRequests, null);
     }
 
-    /** @param leadership knows by when somebody else must lead, in worlds where that can be known */
+    /** @param leadership checks the deadlines for leadership transfers, or null if the run has none */
     public InvariantChecker(
             SimGroup group,
             QuiescenceChecker quiescence,
             CallLog callers,
-            Consumer<SimCall> orders,
+            Consumer<SimCall> adminRequests,
             @Nullable LeadershipChecker leadership) {
         this.leadership = leadership;
         this.callers = callers;
-        this.orders = orders;
+        this.adminRequests = adminRequests;
         this.configurations = new ConfigurationTracker(group);
         this.elections = new ElectionChecker(group, configurations);
         this.logs = new LogChecker(group, elections, configurations);
@@ -177,7 +181,7 @@ public final class InvariantChecker implements SimObserver {
     @Override
     public void ended(SimCall call) {
         if (call.order != null) {
-            orders.accept(call);
+            adminRequests.accept(call);
             return;
         }
         outcomes.ended(call);
@@ -191,8 +195,8 @@ public final class InvariantChecker implements SimObserver {
     public void read(SimNode node, SimCall call, Object state, long applied) {
         outcomes.read(call, state, applied);
         if (applied < recoveredCommit.getOrDefault(node.name(), 0L)) {
-            throw Invariant.COMMIT_SURVIVES.violatedBy(node.name() + " reads at index " + applied
-                    + " after restarting with " + recoveredCommit.get(node.name()) + " committed.");
+            throw Invariant.COMMIT_SURVIVES.violatedBy(node.name() + " served a read at index " + applied
+                    + " after restarting with commit index " + recoveredCommit.get(node.name()) + ".");
         }
     }
 

@@ -17,27 +17,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks, in worlds with one kind of fault, when somebody else must lead: soon after something of the leader stands
- * still, at once when it is stopped in order, and else not at all. Mutable. Looks at all nodes four times in T, from
- * outside: what it knows of disks, folds and logs does not come from Election.
+ * Checks when leadership moves, in runs with one kind of fault: soon after the leader stalls, immediately when it shuts
+ * down gracefully, and never otherwise. It samples the disks, folds and logs of all nodes four times per T,
+ * independently of Election's own stall detection. Not thread-safe.
  */
 public final class LeadershipChecker {
-    /** A stall time-out is 4 T. */
+    /** Twice the stall timeout of 4 T. */
     private static final int RESIGNS_TIMEOUTS = 8;
-    /** Who resigns has seen nothing move for 4 T; it may have seen the last movement late. */
-    private static final int STILL_TIMEOUTS = 3;
-    /** "At most one handover in 10 x T". */
-    private static final int REST_TIMEOUTS = 10;
+    /** A leader resigns after it sees no progress for 4 T. One T less allows for imprecise observation. */
+    private static final int STALL_TIMEOUTS_MIN = 3;
+    /** A leader starts at most one automatic transfer in 10 T. */
+    private static final int COOLDOWN_TIMEOUTS = 10;
     /** A voter waits for the sync in progress, then syncs the new term, and then its vote. */
     private static final int ELECTION_SYNCS = 3;
 
     private final Subject subject;
-    private final @Nullable Fault alone;
+    private final @Nullable Fault onlyFault;
     private final StalledActors stalled;
     private final long timeout;
-    private final List<Seen> seen = new ArrayList<>();
+    private final List<Observed> seen = new ArrayList<>();
     private boolean calm;
-    /** Who is stopped in order, and must be followed by another leader at once. */
+    /** The leader that is shutting down gracefully and must be replaced immediately. */
     private @Nullable SimNode leaving;
 
     private long leaderlessSince;
@@ -59,8 +59,8 @@ public final class LeadershipChecker {
         void later(long nanos, String what, Runnable act);
     }
 
-    /** What waits, and since when nothing has moved. */
-    private static final class Moves {
+    /** Tracks how long pending work has made no progress. */
+    private static final class Progress {
         private boolean waits;
         private long reached;
         private long since;
@@ -81,51 +81,51 @@ public final class LeadershipChecker {
             return waits ? now - since : 0;
         }
 
-        /** The same as who looks a little later than it happens may still believe. */
+        /** The stall duration that an observer lagging by {@code late} may still see. */
         long believed(long now, long late) {
             return now - endedAt < late ? Math.max(ended, span(now)) : span(now);
         }
     }
 
-    /** What is known of one node. */
-    private static final class Seen {
-        final Moves disk = new Moves();
-        final Moves fold = new Moves();
-        /** What is committed, while it leads. */
-        final Moves commit = new Moves();
+    /** The observations of one node. */
+    private static final class Observed {
+        final Progress disk = new Progress();
+        final Progress fold = new Progress();
+        /** The progress of the commit index while the node is the leader. */
+        final Progress commit = new Progress();
 
         long leadsTerm = -1;
-        /** Since when somebody else could lead. */
+        /** Since when another node could have taken over. */
         long replaceableSince;
-        /** Since when another one has applied more. */
+        /** Since when another node has applied more. */
         long behindSince;
 
         long runsSince;
-        long restsUntil;
-        /** The last term in which it told somebody to campaign. */
-        long toldInTerm = -1;
+        long cooldownUntil;
+        /** The last term in which it asked another node to campaign. */
+        long transferTerm = -1;
 
-        /** How long the longest of all that hangs has hung; the fold counts where somebody else has applied more. */
+        /** The duration of the longest stall. A stalled fold counts only while another node has applied more. */
         long hangs(long log, long now) {
-            long told = toldInTerm == leadsTerm ? 0 : commit.span(now);
+            long told = transferTerm == leadsTerm ? 0 : commit.span(now);
             long folds = Math.min(fold.span(now), now - behindSince);
             return Math.max(Math.max(disk.span(now), log), Math.max(told, folds));
         }
     }
 
-    public LeadershipChecker(Subject subject, @Nullable Fault alone, StalledActors stalled) {
+    public LeadershipChecker(Subject subject, @Nullable Fault onlyFault, StalledActors stalled) {
         this.subject = subject;
-        this.alone = alone;
+        this.onlyFault = onlyFault;
         this.stalled = stalled;
         this.timeout = subject.group().electionTimeout().toNanos();
-        subject.group().names().forEach(name -> seen.add(new Seen()));
+        subject.group().names().forEach(name -> seen.add(new Observed()));
     }
 
     public void begin() {
-        if (alone != null) {
+        if (onlyFault != null) {
             subject.later(timeout / 4, "", () -> {
                 if (!calm) {
-                    look();
+                    sample();
                     begin();
                 }
             });
@@ -136,15 +136,15 @@ public final class LeadershipChecker {
         calm = true;
     }
 
-    private void look() {
-        subject.nodes().forEach(this::look);
+    private void sample() {
+        subject.nodes().forEach(this::sample);
         subject.nodes().forEach(this::mustNotHang);
         mustNotBeWithoutLeader();
     }
 
-    private void look(SimNode node) {
+    private void sample(SimNode node) {
         long now = subject.now();
-        Seen own = seen.get(node.number());
+        Observed own = seen.get(node.number());
         Election election = node.election();
         ReplicatedLog log = node.log();
         Machine<?> machine = node.machine();
@@ -171,33 +171,33 @@ public final class LeadershipChecker {
 
     private void mustNotHang(SimNode node) {
         long now = subject.now();
-        Seen own = seen.get(node.number());
-        List<SimNode> well = othersThatAreWell(node);
-        if (own.leadsTerm < 0 || now < own.restsUntil || !decide(node, well)) {
+        Observed own = seen.get(node.number());
+        List<SimNode> healthy = healthyOthers(node);
+        if (own.leadsTerm < 0 || now < own.cooldownUntil || !isQuorum(node, healthy)) {
             own.replaceableSince = now;
         }
-        if (well.stream().noneMatch(other -> applied(other) > applied(node))) {
+        if (healthy.stream().noneMatch(other -> applied(other) > applied(node))) {
             own.behindSince = now;
         }
         long log = stalled.span(node, ActorKind.LOG, now);
         long hangs = Math.min(own.hangs(log, now), now - own.replaceableSince);
         if (hangs > RESIGNS_TIMEOUTS * timeout + timeout / 2) {
             throw Invariant.PROMPT_RESIGNATION.violatedBy(
-                    node.name() + " leads although for " + hangs / FaultProfile.MILLI + " ms " + what(own, log, now)
-                            + ", and " + names(well) + " are well.");
+                    node.name() + " is still the leader, although for " + hangs / FaultProfile.MILLI + " ms "
+                            + what(own, log, now) + ", and " + names(healthy) + " are healthy.");
         }
     }
 
-    private static String what(Seen own, long log, long now) {
+    private static String what(Observed own, long log, long now) {
         if (log > 0) {
-            return "its Log has heard nothing";
+            return "its Log has processed no message";
         }
         return own.disk.span(now) > 0
-                ? "its disk has written nothing"
+                ? "its disk has completed no fsync"
                 : own.fold.span(now) > 0 ? "it has applied nothing" : "it has committed nothing";
     }
 
-    private List<SimNode> othersThatAreWell(SimNode node) {
+    private List<SimNode> healthyOthers(SimNode node) {
         long now = subject.now();
         return subject.nodes().stream()
                 .filter(other -> other != node && other.election() != null)
@@ -206,8 +206,8 @@ public final class LeadershipChecker {
                 .toList();
     }
 
-    /** Whether these can elect one of them. */
-    private boolean decide(SimNode node, List<SimNode> some) {
+    /** Whether the given nodes form a quorum. */
+    private boolean isQuorum(SimNode node, List<SimNode> some) {
         Members members = subject.checker().configurations().of(node);
         return ConfigurationTracker.survives(
                 members, voter -> some.stream().anyMatch(other -> voter.equals(other.self())));
@@ -222,59 +222,60 @@ public final class LeadershipChecker {
         return nodes.stream().map(SimNode::name).toList();
     }
 
-    /** A leader tells somebody to campaign, or has somebody brought level first. */
+    /** A leader asks another node to campaign, or first lets it catch up. */
     void handsOver(SimNode node) {
         long now = subject.now();
-        Seen own = seen.get(node.number());
-        if (alone == null || alone == Fault.RETIREMENT || calm) {
+        Observed own = seen.get(node.number());
+        if (onlyFault == null || onlyFault == Fault.RETIREMENT || calm) {
             return;
         }
         long written = Math.max(own.disk.believed(now, timeout), stalled.apparent(node, ActorKind.STORE, now));
         long folded = Math.max(own.fold.believed(now, timeout), stalled.apparent(node, ActorKind.MACHINE, now));
         long heard = Math.max(own.commit.believed(now, timeout), stalled.apparent(node, ActorKind.LOG, now));
-        long still = Math.max(written, Math.max(folded, heard));
-        if (now >= own.restsUntil && still < STILL_TIMEOUTS * timeout) {
-            throw Invariant.STEADY_LEADER.violatedBy(node.name() + " hands over although nothing of it has stood still"
-                    + " for longer than " + still / FaultProfile.MILLI + " ms.");
+        long longestStall = Math.max(written, Math.max(folded, heard));
+        if (now >= own.cooldownUntil && longestStall < STALL_TIMEOUTS_MIN * timeout) {
+            throw Invariant.STEADY_LEADER.violatedBy(
+                    node.name() + " started a leadership transfer, but its longest stall lasted only "
+                            + longestStall / FaultProfile.MILLI + " ms.");
         }
-        if (now >= own.restsUntil) {
-            own.restsUntil = now + REST_TIMEOUTS * timeout;
+        if (now >= own.cooldownUntil) {
+            own.cooldownUntil = now + COOLDOWN_TIMEOUTS * timeout;
         }
-        own.toldInTerm = own.leadsTerm;
+        own.transferTerm = own.leadsTerm;
     }
 
-    // ---- who is stopped in order
+    // ---- graceful shutdown
 
-    /** A process is told to stop. */
+    /** A process begins a graceful shutdown. */
     public void retires(SimNode node) {
         long now = subject.now();
-        boolean steady = alone == Fault.RETIREMENT
+        boolean steady = onlyFault == Fault.RETIREMENT
                 && leaving == null
                 && leads(node)
                 && seen.stream().allMatch(each -> now - each.runsSince > 4 * timeout)
                 && subject.nodes().stream().allMatch(each -> each.election() != null)
-                && decide(node, othersThatAreWell(node));
+                && isQuorum(node, healthyOthers(node));
         if (steady) {
             leaving = node;
             leaderless = false;
         }
     }
 
-    /** Its process ends. */
+    /** The process has ended. */
     public void stopped(SimNode node) {
         if (node == leaving && !leaderless) {
-            without();
+            markLeaderless();
         }
     }
 
-    private void without() {
+    private void markLeaderless() {
         leaderless = true;
         leaderlessSince = subject.now();
     }
 
     void became(SimNode node, Role role) {
         if (node == leaving && role != Role.LEADER && !leaderless) {
-            without();
+            markLeaderless();
         } else if (node != leaving && role == Role.LEADER) {
             mustNotBeWithoutLeader();
             leaving = null;
@@ -286,8 +287,9 @@ public final class LeadershipChecker {
         if (gone != null
                 && leaderless
                 && subject.now() - leaderlessSince > timeout + ELECTION_SYNCS * subject.syncDelay()) {
-            throw Invariant.GENTLE_RETIREMENT.violatedBy(gone.name() + " was stopped in order, but nobody has led for "
-                    + (subject.now() - leaderlessSince) / FaultProfile.MILLI + " ms.");
+            throw Invariant.GENTLE_RETIREMENT.violatedBy(
+                    gone.name() + " shut down gracefully, but the group has had no leader for "
+                            + (subject.now() - leaderlessSince) / FaultProfile.MILLI + " ms.");
         }
     }
 }

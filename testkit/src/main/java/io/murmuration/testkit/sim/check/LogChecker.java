@@ -23,38 +23,40 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the logs against each other and against the disks below them. Mutable. It keeps for each node what its disk
- * would say after a power failure, and what the group has committed so far, as soon as any node knows it.
+ * Checks the logs against each other and against their disks. It tracks which entries each disk would keep after a
+ * power failure, and every entry that any node knows to be committed. Not thread-safe.
  */
 final class LogChecker {
     private final SimGroup group;
     private final ElectionChecker elections;
     private final ConfigurationTracker configurations;
-    private final Map<EntryId, Made> made = new HashMap<>();
+    private final Map<EntryId, Created> created = new HashMap<>();
     private final List<EntryId> committed = new ArrayList<>();
-    /** By voter: a lost disk is another one than that which took its place, and what it held was written. */
+    /**
+     * By incarnation: a replacement disk is tracked separately, and the entries of a lost disk still count as written.
+     */
     private final Map<Peer, List<EntryId>> disks = new HashMap<>();
-    /** By committed index: by whom it was seen to be on enough disks. */
+    /** By committed index: the configuration in which a quorum of disks held the entry. */
     private final TreeMap<Long, Members> safe = new TreeMap<>();
 
     private final boolean[] founded;
     private StoreRecord.@Nullable Founded first;
     private final Position[] positions;
 
-    /** An entry as it was first written anywhere. */
-    private record Made(Entry entry, EntryId previous) {}
+    /** An entry and its predecessor, as first written by any node. */
+    private record Created(Entry entry, EntryId previous) {}
 
-    /** Where a node's replica stood after its last step, in one life of it. */
+    /** The indices of a replica's current instance after its last step. */
     private static final class Position {
-        private @Nullable ReplicatedLog life;
+        private @Nullable ReplicatedLog instance;
         private long commit;
         private long applied;
-        /** Where the Machine began. */
+        /** The applied index at which the Machine started. */
         private long begin;
 
         private long leadsTo;
-        /** The highest term that this node's Log has said, in all of its lives. */
-        private long said;
+        /** The highest term that this node's Log has sent, across restarts. */
+        private long sentTerm;
     }
 
     LogChecker(SimGroup group, ElectionChecker elections, ConfigurationTracker configurations) {
@@ -69,7 +71,7 @@ final class LogChecker {
         }
     }
 
-    /** Whether the disks of all founders know the group. */
+    /** Whether every initial member has durably recorded the bootstrap. */
     boolean founded() {
         for (String founder : group.founders()) {
             if (!founded[group.names().indexOf(founder)]) {
@@ -84,7 +86,7 @@ final class LogChecker {
         return committed.size();
     }
 
-    // ---- what is written
+    // ---- writes
 
     void writes(SimNode node, StoreRecord record) {
         if (record instanceof EntriesAppended appended) {
@@ -99,24 +101,24 @@ final class LogChecker {
         }
     }
 
-    /** What goes from the log must be in a durable snapshot, and committed. */
+    /** Compacted entries must be committed and in a durable snapshot. */
     private void requireSnapshot(SimNode node, EntryId base) {
         if (!base.equals(at(base.index()))) {
-            throw Invariant.SNAPSHOT_FIRST.violatedBy(
-                    node.name() + " rests its log on " + base + ", but committed there is " + at(base.index()) + ".");
+            throw Invariant.SNAPSHOT_FIRST.violatedBy(node.name() + " moved the base of its log to " + base
+                    + ", but the committed entry at that index is " + at(base.index()) + ".");
         }
         if (node.disk().saved() < base.index()) {
-            throw Invariant.SNAPSHOT_FIRST.violatedBy(node.name() + " rests its log on " + base
-                    + ", but its newest snapshot ended at " + node.disk().saved() + ".");
+            throw Invariant.SNAPSHOT_FIRST.violatedBy(node.name() + " moved the base of its log to " + base
+                    + ", but its newest durable snapshot ends at " + node.disk().saved() + ".");
         }
     }
 
-    /** What is compacted takes nothing of the founding with it. */
+    /** Compaction must preserve the initial members. */
     private void requireFounders(SimNode node, StoreRecord.Base base) {
         if (first != null && !base.founded().equals(first.members())) {
             throw Invariant.FOUNDED_ONCE.violatedBy(
-                    node.name() + " keeps in its base at " + base.last() + " that the group was founded with "
-                            + base.founded() + ", but a node " + EventFormatter.of(first) + ".");
+                    node.name() + " wrote a log base at " + base.last() + " with the initial members " + base.founded()
+                            + ", but the first bootstrap record is " + EventFormatter.of(first) + ".");
         }
     }
 
@@ -134,7 +136,7 @@ final class LogChecker {
         Position position = positions[node.number()];
         if (log.leading() && first <= position.leadsTo) {
             throw Invariant.LEADER_APPEND_ONLY.violatedBy(node.name() + " leads term " + log.fence()
-                    + " with a log that reached to " + position.leadsTo + ", and writes "
+                    + " with a log up to index " + position.leadsTo + ", but overwrote part of it with "
                     + EventFormatter.of(appended.entries())
                     + ".");
         }
@@ -147,16 +149,16 @@ final class LogChecker {
     }
 
     private void written(SimNode node, Entry entry, EntryId previous) {
-        Made before = made.get(entry.id());
+        Created before = created.get(entry.id());
         if (before == null) {
             if (!node.name().equals(elections.leader(entry.term()))) {
-                throw Invariant.ENTRIES_BY_LEADER.violatedBy(node.name() + " makes entry " + EventFormatter.of(entry)
+                throw Invariant.ENTRIES_BY_LEADER.violatedBy(node.name() + " created entry " + EventFormatter.of(entry)
                         + ", but term " + entry.term() + " was won by " + elections.leader(entry.term()) + ".");
             }
-            made.put(entry.id(), new Made(entry, previous));
+            created.put(entry.id(), new Created(entry, previous));
         } else if (!before.previous().equals(previous) || !before.entry().equals(entry)) {
-            throw Invariant.LOG_MATCHING.violatedBy(node.name() + " writes " + EventFormatter.of(entry) + " behind "
-                    + previous + ", but it was made as " + EventFormatter.of(before.entry()) + " behind "
+            throw Invariant.LOG_MATCHING.violatedBy(node.name() + " wrote " + EventFormatter.of(entry) + " after "
+                    + previous + ", but it was created as " + EventFormatter.of(before.entry()) + " after "
                     + before.previous() + ".");
         }
     }
@@ -179,15 +181,15 @@ final class LogChecker {
         }
     }
 
-    /** The snapshot stands for what is committed up to its end. */
+    /** A snapshot counts as a copy of all committed entries up to its last index. */
     private void install(List<EntryId> disk, StoreRecord.SnapshotInstalled installed) {
         int base = (int) installed.base().last().index();
         EntryId kept = installed.kept();
         int end = kept == null ? base : (int) kept.index();
-        List<EntryId> behind = kept == null ? List.of() : List.copyOf(disk.subList(base, end));
+        List<EntryId> suffix = kept == null ? List.of() : List.copyOf(disk.subList(base, end));
         disk.clear();
         disk.addAll(committed.subList(0, base));
-        disk.addAll(behind);
+        disk.addAll(suffix);
     }
 
     private void requireOneGroup(SimNode node, StoreRecord.Founded found) {
@@ -196,25 +198,25 @@ final class LogChecker {
         }
         StoreRecord.Founded known = first == null ? found : first;
         first = known;
-        // Who is added later is told the members at the beginning of the log, by whomever it asks.
+        // A node that joins later learns the same initial members from whichever node it asks.
         if (!known.equals(found)) {
-            throw Invariant.FOUNDED_ONCE.violatedBy(node.name() + " writes " + EventFormatter.of(found)
-                    + ", but another node " + EventFormatter.of(known) + ".");
+            throw Invariant.FOUNDED_ONCE.violatedBy(node.name() + " wrote " + EventFormatter.of(found)
+                    + ", but another node wrote " + EventFormatter.of(known) + ".");
         }
     }
 
-    /** What is of another group is none of this one's business. */
+    /** Checks that a message or journal belongs to this group. */
     void requireOwn(SimNode node, @Nullable UUID group, Object what) {
         if (group != null && first != null && !group.equals(first.group())) {
-            throw Invariant.OWN_GROUP.violatedBy(node.label() + " takes " + EventFormatter.of(what)
-                    + " for its own, which is of group " + group + ".");
+            throw Invariant.OWN_GROUP.violatedBy(
+                    node.label() + " accepted " + EventFormatter.of(what) + ", which belongs to group " + group + ".");
         }
     }
 
-    /** What the old disk held is still counted as written: whoever lost it does not vote any more. */
+    /** The old disk's entries still count as written, because its incarnation no longer votes. */
     void wiped(SimNode node) {
-        positions[node.number()].life = null;
-        positions[node.number()].said = 0;
+        positions[node.number()].instance = null;
+        positions[node.number()].sentTerm = 0;
     }
 
     void recovered(SimNode node, Recovered recovered) {
@@ -227,20 +229,20 @@ final class LogChecker {
                 : recovered.entries().get(recovered.entries().size() - 1).id();
         EntryId synced = disk.isEmpty() ? EntryId.NONE : disk.get(disk.size() - 1);
         if (!last.equals(synced)) {
-            throw Invariant.NEVER_FORGETS.violatedBy(
-                    "The disk of " + node.name() + " ends at " + synced + ", but its journal at " + last + ".");
+            throw Invariant.NEVER_FORGETS.violatedBy("The disk of " + node.name() + " ends at " + synced
+                    + ", but its recovered journal ends at " + last + ".");
         }
     }
 
-    // ---- what is said
+    // ---- messages
 
     void says(SimNode node, LogRpc message) {
         Position position = positions[node.number()];
-        if (message.term() < position.said) {
-            throw Invariant.TERM_NEVER_FALLS.violatedBy("The Log of " + node.name() + " says "
-                    + EventFormatter.of(message) + " after it has spoken in term " + position.said + ".");
+        if (message.term() < position.sentTerm) {
+            throw Invariant.TERM_NEVER_FALLS.violatedBy("The Log of " + node.name() + " sent "
+                    + EventFormatter.of(message) + " after sending a message in term " + position.sentTerm + ".");
         }
-        position.said = message.term();
+        position.sentTerm = message.term();
         elections.requireDurable(node, message.term(), message);
         if (message instanceof LogRpc.Matched reply) {
             acknowledges(node, reply);
@@ -249,22 +251,22 @@ final class LogChecker {
 
     private void acknowledges(SimNode node, LogRpc.Matched reply) {
         if (reply.term() < elections.fence(node)) {
-            throw Invariant.FENCE.violatedBy(node.name() + " has voted in term " + elections.fence(node)
-                    + ", and acknowledges " + EventFormatter.of(reply) + ".");
+            throw Invariant.FENCE.violatedBy(node.name() + " voted in term " + elections.fence(node)
+                    + ", but then sent the acknowledgement " + EventFormatter.of(reply) + ".");
         }
         List<EntryId> disk = disk(node);
         boolean prefix = reply.matched() < log(node).base().index();
-        EntryId meant = prefix ? at(reply.matched()) : idOf(log(node), reply.matched());
+        EntryId expected = prefix ? at(reply.matched()) : idOf(log(node), reply.matched());
         boolean there = reply.matched() == 0
                 || (disk.size() >= reply.matched()
-                        && disk.get((int) reply.matched() - 1).equals(meant));
+                        && disk.get((int) reply.matched() - 1).equals(expected));
         if (!there) {
-            throw Invariant.ACKNOWLEDGED_IS_DURABLE.violatedBy(node.name() + " says that its log matches up to " + meant
+            throw Invariant.ACKNOWLEDGED_IS_DURABLE.violatedBy(node.name() + " acknowledged entries up to " + expected
                     + ", but its disk ends at " + (disk.isEmpty() ? EntryId.NONE : disk.get(disk.size() - 1)) + ".");
         }
     }
 
-    // ---- what is committed
+    // ---- commitment
 
     void leads(SimNode node, EntryId end) {
         ReplicatedLog log = log(node);
@@ -288,26 +290,26 @@ final class LogChecker {
             if (index <= committed.size()) {
                 EntryId known = committed.get((int) index - 1);
                 if (!known.equals(entry.id())) {
-                    throw Invariant.STATE_MACHINE_SAFETY.violatedBy(node.name() + " applies " + EventFormatter.of(entry)
-                            + ", where " + known + " is committed.");
+                    throw Invariant.STATE_MACHINE_SAFETY.violatedBy(node.name() + " applied " + EventFormatter.of(entry)
+                            + ", but " + known + " is committed at that index.");
                 }
             } else if (index == committed.size() + 1) {
                 committed.add(entry.id());
             } else {
-                throw Invariant.STATE_MACHINE_SAFETY.violatedBy(node.name() + " applies " + EventFormatter.of(entry)
-                        + ", while nobody has committed more than " + committed.size() + " entries.");
+                throw Invariant.STATE_MACHINE_SAFETY.violatedBy(node.name() + " applied " + EventFormatter.of(entry)
+                        + ", but only " + committed.size() + " entries are committed.");
             }
         }
-        requireDurable(entries.get(entries.size() - 1).index(), node.name() + " takes it for committed");
+        requireDurable(entries.get(entries.size() - 1).index(), node.name() + " treats it as committed");
     }
 
     /**
-     * What any node knows to be committed is on enough disks by the members that some node has in force; by these it
-     * stays so, since a disk that is lost counts as written.
+     * Checks that a committed entry is on a quorum of disks in some node's configuration. This stays true, because a
+     * lost disk still counts as written.
      */
     void requireDurable(long index, String why) {
         EntryId entry = at(index);
-        // What makes an entry safe makes all before it safe, by whatever members that was.
+        // A safe entry makes all earlier entries safe, whichever configuration committed them.
         Map.Entry<Long, Members> counted = safe.ceilingEntry(index);
         if (counted != null && entry != null && onDisks(index, entry, counted.getValue())) {
             return;
@@ -319,16 +321,17 @@ final class LogChecker {
             }
         }
         throw Invariant.COMMITTED_IS_DURABLE.violatedBy("Index " + index + " (" + entry
-                + ") is not on the disks of a majority by any members (" + configurations.known() + "), but " + why
+                + ") is not on the disks of a majority in any configuration (" + configurations.known() + "), but "
+                + why
                 + ".");
     }
 
-    /** A leader counts by the members that it has in force itself. */
+    /** A leader must count replicas in its own current configuration. */
     private void requireCounted(SimNode node, long index) {
         EntryId entry = idOf(log(node), index);
         if (configurations.countedBy(node).stream().noneMatch(members -> onDisks(index, entry, members))) {
-            throw Invariant.COMMITTED_IS_DURABLE.violatedBy(node.name() + " commits " + entry
-                    + ", which is not on the disks of a majority by " + configurations.countedBy(node) + ".");
+            throw Invariant.COMMITTED_IS_DURABLE.violatedBy(node.name() + " committed " + entry
+                    + ", which is not on the disks of a majority of " + configurations.countedBy(node) + ".");
         }
     }
 
@@ -341,7 +344,7 @@ final class LogChecker {
         });
     }
 
-    /** Nobody writes without an incarnation. */
+    /** A node without an incarnation has written nothing. */
     private List<EntryId> disk(SimNode node) {
         Peer self = node.self();
         return self == null ? new ArrayList<>() : disks.computeIfAbsent(self, peer -> new ArrayList<>());
@@ -353,34 +356,34 @@ final class LogChecker {
             return;
         }
         Position position = positions[node.number()];
-        if (position.life != log) {
-            position.life = log;
+        if (position.instance != log) {
+            position.instance = log;
             position.commit = 0;
             position.applied = 0;
             position.begin = Objects.requireNonNull(node.machine()).applied().index();
         }
         if (log.commit() < position.commit) {
             throw Invariant.COMMIT_NEVER_FALLS.violatedBy(
-                    node.name() + " falls from commit index " + position.commit + " to " + log.commit() + ".");
+                    node.name() + " lowered its commit index from " + position.commit + " to " + log.commit() + ".");
         }
         if (log.leading() && log.commit() > position.commit) {
             if (idOf(log, log.commit()).term() != log.fence()) {
-                throw Invariant.COMMITS_OWN_TERM.violatedBy(node.name() + " leads term " + log.fence() + " and commits "
-                        + idOf(log, log.commit()) + " by counting.");
+                throw Invariant.COMMITS_OWN_TERM.violatedBy(node.name() + " leads term " + log.fence()
+                        + " and committed " + idOf(log, log.commit()) + " by counting replicas.");
             }
             requireCounted(node, log.commit());
         }
         long applied = Objects.requireNonNull(node.machine()).applied().index();
-        // A Machine that begins with a snapshot is there before its Log has heard of it.
+        // A Machine that starts from a snapshot is ahead of the commit index until its Log learns of the snapshot.
         if (applied < position.applied || applied > Math.max(log.commit(), position.begin)) {
-            throw Invariant.APPLIED_NEVER_FALLS.violatedBy(node.name() + " has applied " + applied + " after "
-                    + position.applied + ", and committed " + log.commit() + ".");
+            throw Invariant.APPLIED_NEVER_FALLS.violatedBy(node.name() + " has applied index " + applied
+                    + " (previously " + position.applied + ") and commit index " + log.commit() + ".");
         }
         position.commit = log.commit();
         position.applied = applied;
     }
 
     private static ReplicatedLog log(SimNode node) {
-        return Objects.requireNonNull(node.log(), "Nobody speaks whose replica does not run.");
+        return Objects.requireNonNull(node.log(), "Only a running replica can send or write.");
     }
 }

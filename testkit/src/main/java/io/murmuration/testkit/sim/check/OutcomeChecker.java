@@ -23,13 +23,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what callers are told against what folds did. Mutable. The first node that folds an index says what is right
- * there; all others must do the same. Commands are told apart as objects: each call has one of its own.
+ * Checks the results that clients receive against what the folds did. The first node to fold an index defines the
+ * expected result, and all others must match it. Commands are compared by identity, since each call has its own object.
+ * Not thread-safe.
  */
 final class OutcomeChecker {
-    private static final int CLOSELY = 1_000;
-    private static final int SELDOM = 16;
-    /** That of the Machine. */
+    private static final int FULL_CHECK_INDICES = 1_000;
+    private static final int SAMPLE_INTERVAL = 16;
+    /** Must equal the Machine's limit. */
     private static final int REASON_CHARS_MAX = 4_096;
 
     private final CallLog callers;
@@ -46,7 +47,7 @@ final class OutcomeChecker {
 
     private record Folded(Command<?> command, Meta meta, Applied<?, ?> result) {}
 
-    /** The state that a node's Machine has last returned, and its hash then. */
+    /** The last state that a node's fold returned, and its hash code at that time. */
     private record Returned(Object state, int hash) {
         boolean hasChanged(Object now) {
             return state == now && hash != now.hashCode();
@@ -64,13 +65,13 @@ final class OutcomeChecker {
         try {
             check(node, command, meta, before, result);
         } catch (Violation found) {
-            // The process may die before the failure of the fold is told.
+            // The process may crash before it reports the fold's failure.
             violation = found;
             throw found;
         }
     }
 
-    /** Throws what was found inside of a fold, if that is not known yet. */
+    /** Rethrows a violation that was found inside a fold. */
     void stepped() {
         if (violation != null) {
             throw violation;
@@ -81,7 +82,8 @@ final class OutcomeChecker {
         requireUnchanged(node, meta.index(), before, result.state());
         if (result.reply() == null && result.reason() == null) {
             throw Invariant.TRUE_ANSWER.violatedBy("The fold replied null to " + command
-                    + ", of which nobody can be told. Reply with a value, such as an Optional, or reject the command.");
+                    + ", but a reply must not be null. Reply with a value, such as an Optional, or reject the"
+                    + " command.");
         }
         int index = (int) meta.index();
         while (folded.size() <= index) {
@@ -90,27 +92,28 @@ final class OutcomeChecker {
         Folded first = folded.get(index);
         if (first == null) {
             folded.set(index, new Folded(command, meta, result));
-            requireTimeGoesOn(meta);
+            requireMonotonicTime(meta);
             tookEffect(command, index);
-            requireLaws(command, index, result.state());
+            requireInvariants(command, index, result.state());
         } else if (first.command() != command) {
-            throw Invariant.STATE_MACHINE_SAFETY.violatedBy(node.name() + " folds " + command + " at index " + index
-                    + ", where another node has folded " + first.command() + ".");
+            throw Invariant.STATE_MACHINE_SAFETY.violatedBy(node.name() + " applied " + command + " at index " + index
+                    + ", but another node applied " + first.command() + ".");
         } else if (!first.meta().equals(meta)) {
-            throw Invariant.LOG_TIME.violatedBy(node.name() + " folds index " + index + " with " + meta
-                    + ", but another node with " + first.meta() + ".");
+            throw Invariant.LOG_TIME.violatedBy(node.name() + " applied index " + index + " with " + meta
+                    + ", but another node used " + first.meta() + ".");
         } else if (!isSame(first.result(), result, index)) {
-            throw Invariant.SAME_STATE.violatedBy(node.name() + " folds " + command + " at index " + index + " to "
-                    + result + ", but another node to " + first.result() + "." + hint());
+            throw Invariant.SAME_STATE.violatedBy(node.name() + " applied " + command + " at index " + index
+                    + " with the result " + result + ", but another node got " + first.result() + "." + hint());
         }
     }
 
-    /** A snapshot holds the state at its index, and what the log had told by then. */
+    /** A snapshot must hold the state at its index, and the same metadata on every node. */
     void taken(SimNode node, Image<?> image) {
         long index = image.last().index();
-        if (looksClosely(index) && !stateAt(index).equals(image.state())) {
-            throw Invariant.SAME_STATE.violatedBy(node.name() + " takes a snapshot at " + index + " of " + image.state()
-                    + ", but the state there is " + stateAt(index) + "." + hint());
+        if (checksState(index) && !stateAt(index).equals(image.state())) {
+            throw Invariant.SAME_STATE.violatedBy(
+                    node.name() + " took a snapshot at index " + index + " with the state " + image.state()
+                            + ", but the state at that index is " + stateAt(index) + "." + hint());
         }
         Image<?> known = taken.putIfAbsent(index, image);
         if (known != null
@@ -119,50 +122,51 @@ final class OutcomeChecker {
                         && known.time().equals(image.time())
                         && known.chain() == image.chain()
                         && known.sessions().equals(image.sessions()))) {
-            throw Invariant.SAME_STATE.violatedBy(node.name() + " takes a snapshot at " + index
-                    + " that differs from that of another node: " + image + " instead of " + known + "." + hint());
+            throw Invariant.SAME_STATE.violatedBy(node.name() + " took a snapshot at index " + index
+                    + " that differs from another node's: " + image + " instead of " + known + "." + hint());
         }
     }
 
-    /** States and replies are compared as objects here, and by their bytes in production. */
+    /** Explains a possible false alarm: this checker compares objects, whereas production compares bytes. */
     private String hint() {
         String why = Incomparable.say(stateAt(folded.size()));
         for (int at = 0; at < folded.size() && why.isEmpty(); at++) {
             Folded each = folded.get(at);
             why = each == null ? "" : Incomparable.say(each.result().reply());
         }
-        return why.isEmpty() ? "" : " The machine may be right: " + why;
+        return why.isEmpty() ? "" : " The state machine may be correct: " + why;
     }
 
-    /** A state may be large, and is looked at by every node: after the first few indices only now and then. */
-    private static boolean looksClosely(long index) {
-        return index < CLOSELY || index % SELDOM == 0;
+    /** States may be large, so beyond the first indices only a sample of them is compared. */
+    private static boolean checksState(long index) {
+        return index < FULL_CHECK_INDICES || index % SAMPLE_INTERVAL == 0;
     }
 
     private static boolean isSame(Applied<?, ?> one, Applied<?, ?> other, long index) {
-        return looksClosely(index)
+        return checksState(index)
                 ? one.equals(other)
                 : Objects.equals(one.reply(), other.reply()) && Objects.equals(one.reason(), other.reason());
     }
 
-    /** A fold that changes the state it is given, instead of returning another one, spoils what others hold. */
+    /** A fold that modifies its input state, instead of returning a new one, corrupts it for every other holder. */
     private void requireUnchanged(SimNode node, long index, Object before, Object after) {
         if (returned.getOrDefault(node.name(), start).hasChanged(before) || start.hasChanged(before)) {
-            throw Invariant.STATE_IS_A_VALUE.violatedBy(node.name() + " has folded into a state that it then changed: "
-                    + before + ". Return a new state, and leave the one that the fold is given as it is.");
+            throw Invariant.STATE_IS_A_VALUE.violatedBy(node.name() + " ran a fold that modified an existing state: "
+                    + before + ". Return a new state instead of modifying the one that the fold receives.");
         }
-        if (looksClosely(index)) {
+        if (checksState(index)) {
             returned.put(node.name(), new Returned(after, after.hashCode()));
         } else {
             returned.remove(node.name());
         }
     }
 
-    private void requireTimeGoesOn(Meta meta) {
+    private void requireMonotonicTime(Meta meta) {
         boolean back = meta.time().isBefore(time) || meta.elapsed().compareTo(elapsed) < 0;
         if (back) {
-            throw Invariant.LOG_TIME.violatedBy("At index " + meta.index() + " the time is " + meta.time()
-                    + " (elapsed " + meta.elapsed() + "), and before it was " + time + " (elapsed " + elapsed + ").");
+            throw Invariant.LOG_TIME.violatedBy(
+                    "At index " + meta.index() + " the log time is " + meta.time() + " (elapsed " + meta.elapsed()
+                            + "), but previously it was " + time + " (elapsed " + elapsed + ").");
         }
         time = meta.time();
         elapsed = meta.elapsed();
@@ -178,22 +182,22 @@ final class OutcomeChecker {
         requireHonest(call);
     }
 
-    private void requireLaws(Command<?> command, long index, Object state) {
-        for (StateInvariant law : laws) {
-            if (!holds(law, state)) {
-                throw Invariant.LAW.violatedBy("\"" + law.what() + "\" is not true after " + command + " at index "
-                        + index + ": " + state + ".");
+    private void requireInvariants(Command<?> command, long index, Object state) {
+        for (StateInvariant invariant : laws) {
+            if (!holds(invariant, state)) {
+                throw Invariant.LAW.violatedBy("\"" + invariant.what() + "\" is not true after " + command
+                        + " at index " + index + ": " + state + ".");
             }
         }
     }
 
-    private static boolean holds(StateInvariant law, Object state) {
+    private static boolean holds(StateInvariant invariant, Object state) {
         try {
-            return law.holds().test(state);
+            return invariant.holds().test(state);
         } catch (RuntimeException | AssertionError thrown) {
-            // Whoever writes a law with an assertion library lets it throw instead of returning false.
+            // A predicate that uses an assertion library throws instead of returning false.
             throw Invariant.LAW.violatedBy(
-                    "\"" + law.what() + "\" does not hold: it throws " + thrown + " for " + state + ".");
+                    "\"" + invariant.what() + "\" does not hold: it threw " + thrown + " for " + state + ".");
         }
     }
 
@@ -204,13 +208,14 @@ final class OutcomeChecker {
             if (call.command != null) {
                 SimCall other = calls.put(call.command, call);
                 if (other != null) {
-                    throw new AssertionError("Callers make sure that " + call.command + " is asked once.");
+                    throw new AssertionError(
+                            "Each call needs its own command object, but " + call.command + " was submitted twice.");
                 }
             }
         }
         SimCall call = calls.get(command);
         if (call == null) {
-            throw Invariant.OWN_GROUP.violatedBy(command + " is folded, which nobody has asked of this group.");
+            throw Invariant.OWN_GROUP.violatedBy(command + " was applied, but no caller submitted it to this group.");
         }
         return call;
     }
@@ -229,8 +234,8 @@ final class OutcomeChecker {
         }
         boolean write = call.command != null;
         if (write ? call.index <= call.floor : call.index < call.floor) {
-            throw Invariant.REAL_TIME.violatedBy(call + " took effect at index " + call.index
-                    + ", but when it was called index " + call.floor + " was committed.");
+            throw Invariant.REAL_TIME.violatedBy(call + " took effect at index " + call.index + ", but index "
+                    + call.floor + " was already committed when the call began.");
         }
         if (write) {
             requireTrue(call);
@@ -241,20 +246,20 @@ final class OutcomeChecker {
         Folded at = call.index < folded.size() ? folded.get((int) call.index) : null;
         if (at == null || at.command() != call.command) {
             throw Invariant.TRUE_ANSWER.violatedBy("Caller " + call.caller + " was told that " + call
-                    + " took effect at index " + call.index + ", where " + (at == null ? "nothing" : at.command())
-                    + " was folded.");
+                    + " took effect at index " + call.index + ", but " + (at == null ? "nothing" : at.command())
+                    + " was applied there.");
         }
         Applied<?, ?> result = at.result();
         boolean same = call.answer instanceof Reply.Declined declined
                 ? isReason(declined.reason(), result.reason())
                 : Objects.equals(call.answer, result.reply());
         if (!same) {
-            throw Invariant.TRUE_ANSWER.violatedBy("Caller " + call.caller + " was told " + call.answer + " for " + call
-                    + ", but the fold said " + result + ".");
+            throw Invariant.TRUE_ANSWER.violatedBy("Caller " + call.caller + " received " + call.answer + " for " + call
+                    + ", but the fold returned " + result + ".");
         }
     }
 
-    /** What is too long of a reason is cut, on all nodes alike. */
+    /** Every node truncates a long rejection reason in the same way. */
     private static boolean isReason(String told, @Nullable String reason) {
         return reason != null
                 && told.equals(
@@ -264,8 +269,8 @@ final class OutcomeChecker {
     void read(SimCall call, Object state, long applied) {
         Object expected = stateAt(applied);
         if (!expected.equals(state)) {
-            throw Invariant.TRUE_READ.violatedBy(call + " on " + call.node + " sees " + state + " at index " + applied
-                    + ", but the state there is " + expected + ".");
+            throw Invariant.TRUE_READ.violatedBy(call + " on " + call.node + " read " + state + " at index " + applied
+                    + ", but the state at that index is " + expected + ".");
         }
     }
 

@@ -8,11 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who dozes in one group, and on whom they rely: nobody relies for long on a replica that has ended. Mutable. Where
- * messages are lost or late, nodes stand still or clocks drift, nothing is demanded: patience has its own end there.
+ * Checks that a quiescent replica wakes soon after a replica that it relies on stops. Runs with network faults, slow
+ * mailboxes, pauses or clock drift are not checked, because only a longer fallback timeout applies there. Not
+ * thread-safe.
  */
 public final class QuiescenceChecker {
-    private static final List<Fault> HELD_UP = List.of(
+    private static final List<Fault> DELAYING_FAULTS = List.of(
             Fault.LOSS,
             Fault.DELAY,
             Fault.DOUBLE,
@@ -22,79 +23,79 @@ public final class QuiescenceChecker {
             Fault.SLOW_MAILBOX,
             Fault.CLOCK_DRIFT);
 
-    private final boolean demanding;
-    private final @Nullable Sleeper[] sleepers;
+    private final boolean enforced;
+    private final @Nullable Quiescent[] quiescent;
     private long dozes;
     private long silences;
 
-    private static final class Sleeper {
+    private static final class Quiescent {
         final List<String> relies;
         String gone = "";
         long since;
 
-        Sleeper(List<String> relies) {
+        Quiescent(List<String> relies) {
             this.relies = relies;
         }
     }
 
     public QuiescenceChecker(FaultProfile profile, int nodes) {
-        this(HELD_UP.stream().noneMatch(profile::has), nodes);
+        this(DELAYING_FAULTS.stream().noneMatch(profile::has), nodes);
     }
 
-    private QuiescenceChecker(boolean demanding, int nodes) {
-        this.demanding = demanding;
-        this.sleepers = new @Nullable Sleeper[nodes];
+    private QuiescenceChecker(boolean enforced, int nodes) {
+        this.enforced = enforced;
+        this.quiescent = new @Nullable Quiescent[nodes];
     }
 
-    /** Where a group never dozes. */
+    /** Returns a checker that enforces nothing, for a group that is never quiescent. */
     public static QuiescenceChecker undisturbed(int nodes) {
         return new QuiescenceChecker(false, nodes);
     }
 
-    /** A node's Election dozes from now on and relies on these nodes, or on none and is awake. */
+    /** A node's Election becomes quiescent and relies on these nodes. An empty list means that it is awake. */
     void dozes(SimNode node, List<String> nodes) {
-        if (!nodes.isEmpty() && sleepers[node.number()] == null) {
+        if (!nodes.isEmpty() && quiescent[node.number()] == null) {
             dozes++;
         }
-        sleepers[node.number()] = nodes.isEmpty() ? null : new Sleeper(nodes);
+        quiescent[node.number()] = nodes.isEmpty() ? null : new Quiescent(nodes);
     }
 
-    /** A node's Election is told that another one fell silent. */
+    /** A node's Election is notified that another node is silent. */
     void silent(SimNode node) {
-        if (sleepers[node.number()] != null) {
+        if (quiescent[node.number()] != null) {
             silences++;
         }
     }
 
-    /** A replica has ended. */
+    /** A replica has stopped. */
     void ended(SimNode node) {
-        sleepers[node.number()] = null;
-        for (Sleeper sleeper : sleepers) {
-            if (sleeper != null && sleeper.gone.isEmpty() && sleeper.relies.contains(node.name())) {
-                sleeper.gone = node.name();
-                sleeper.since = node.environment().now();
+        quiescent[node.number()] = null;
+        for (Quiescent replica : quiescent) {
+            if (replica != null && replica.gone.isEmpty() && replica.relies.contains(node.name())) {
+                replica.gone = node.name();
+                replica.since = node.environment().now();
             }
         }
     }
 
     void stepped(SimNode node) {
-        Sleeper sleeper = sleepers[node.number()];
-        if (sleeper == null || sleeper.gone.isEmpty() || !demanding) {
+        Quiescent replica = quiescent[node.number()];
+        if (replica == null || replica.gone.isEmpty() || !enforced) {
             return;
         }
-        long passed = node.environment().now() - sleeper.since;
+        long passed = node.environment().now() - replica.since;
         if (passed > node.host().timeout() * 3 / 2) {
-            throw Invariant.WAKES.violatedBy(node.label() + " dozes and relies on " + sleeper.gone
-                    + ", whose replica ended " + passed / FaultProfile.MILLI + " ms ago.");
+            throw Invariant.WAKES.violatedBy(node.label() + " is still quiescent and relies on " + replica.gone
+                    + ", whose replica stopped " + passed / FaultProfile.MILLI + " ms ago.");
         }
     }
 
-    /** How often an Election fell asleep. */
+    /** How many times an Election became quiescent. */
     public long dozes() {
         return dozes;
     }
 
-    /** How often one that dozed was told that a node it relied on is not there. */
+    /** How many times a quiescent Election was notified of a silent node. */
     public long silences() {
         return silences;
     }

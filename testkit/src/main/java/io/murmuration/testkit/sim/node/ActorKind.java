@@ -2,7 +2,7 @@ package io.murmuration.testkit.sim.node;
 
 import java.util.Locale;
 
-/** The actors of a replica, and the caller before its Gateway. */
+/** The actors of a replica, and the client that calls its Gateway. */
 public enum ActorKind {
     GROUP(0),
     ELECTION(1),
@@ -12,7 +12,7 @@ public enum ActorKind {
     GATEWAY(5),
     CALLER(6),
     SNAPSHOTS(7),
-    /** Of all groups of a node; only where there are several. */
+    /** Shared by all groups of a node. Exists only if the node has several groups. */
     HEARTBEATS(8);
 
     public static final int COUNT = values().length;
@@ -24,12 +24,12 @@ public enum ActorKind {
         this.slot = slot;
     }
 
-    /** Its place in arrays of {@link #COUNT}. */
+    /** The index of this actor in arrays of length {@link #COUNT}. */
     public int slot() {
         return slot;
     }
 
-    /** The Gateway outlives the replica; the others live and die with it (F5). */
+    /** The other actors start and stop together with the replica (fence rule F5). */
     boolean outlivesReplica() {
         return this == GROUP || this == GATEWAY || this == CALLER || this == HEARTBEATS;
     }

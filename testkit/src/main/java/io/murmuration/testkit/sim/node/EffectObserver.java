@@ -47,7 +47,7 @@ final class EffectObserver {
         } else if (effect instanceof ReplyLost lost) {
             throw lost.cause() instanceof Violation violation
                     ? violation
-                    : Invariant.ENCODING.violatedBy("The reply to " + lost.command() + " is lost: " + lost.cause());
+                    : Invariant.ENCODING.violatedBy("The reply to " + lost.command() + " was lost: " + lost.cause());
         } else if (effect instanceof Warn warn) {
             throw new AssertionError(warn.sentence());
         }

@@ -6,47 +6,48 @@ import io.murmuration.core.model.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
 
-/** What a simulated node needs from what is around it. Whoever implements it decides what comes when, and whether. */
+/**
+ * The network, timers and disk scheduling of a simulated node. The implementation decides when and whether each event
+ * happens.
+ */
 public interface Environment {
-    /** Nanoseconds since the beginning of the world. */
+    /** Nanoseconds since the start of the run. */
     long now();
 
-    /** One actor of a node says something to another one of it. */
+    /** Sends a message between two actors of one node. */
     void post(SimNode node, ActorKind from, ActorKind to, Object message);
 
-    /** An actor of a node says something to an actor of another node. It may be lost. */
+    /** Sends a message to an actor on another node. It may be lost. */
     void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message);
 
-    /** An actor is to be woken when its node's clock shows this time. */
+    /** Schedules an actor's timer for this time on its node's clock. */
     void wake(SimNode node, ActorKind actor, long localNanos);
 
-    /** The node's disk has something to sync: {@link SimNode#synced} is to be called. */
+    /** Starts an fsync. The environment calls {@link SimHost#synced} when it succeeds. */
     void sync(SimNode node);
 
-    /** The node's Store reads its journal: {@link SimNode#recovered} is to be called. */
+    /** Starts journal recovery. The environment calls {@link SimNode#recovered} when it completes. */
     void recover(SimNode node);
 
-    /** The node's replica has stopped in place, and is to be started anew after a pause. */
+    /** Restarts a stopped replica in the same process, after a delay. */
     void startAnew(SimNode node);
 
     /**
-     * An effect is about to be performed: the process may die here.
+     * Called before each effect, so that the process can crash between two effects.
      *
-     * @throws Crash if it does
+     * @throws Crash if the process crashes
      */
     void beforeEffect(SimNode node);
 
-    /**
-     * Something that a thread beside the actors of a node, or its disk, does takes a while. Not if the process dies.
-     */
+    /** Runs background or disk work after a delay, unless the process dies first. */
     void aside(SimNode node, String what, Runnable end);
 
-    /** Whether the node's Store deletes now what it needs no more; it may do so later, or never. */
+    /** Whether the node's Store deletes obsolete records now. It may do so later, or never. */
     default boolean deletes(SimNode node) {
         return node.random().nextBoolean();
     }
 
-    /** The bounds of all nodes. */
+    /** The limits of every node. */
     default NodeLimits limits() {
         return NodeLimits.WIDE;
     }
@@ -56,7 +57,7 @@ public interface Environment {
         return Long.MAX_VALUE;
     }
 
-    /** Whether leaders replace members that have lost their disks by themselves. */
+    /** Whether leaders automatically replace members that have lost their disks. */
     default boolean replacesLost() {
         return false;
     }
@@ -66,26 +67,25 @@ public interface Environment {
         return FeatureLevel.BASE;
     }
 
-    /** How a node's Election is set. */
+    /** The election settings of a node. */
     default ElectionSettings election(SimNode node, Duration timeout) {
         return ElectionSettings.of(timeout);
     }
 
-    /** A node that is stopped in order has handed over, or need not. */
+    /** A node that is shutting down gracefully has transferred leadership, or did not need to. */
     default void relieved(SimNode node) {}
 
-    /** The nodes that each node knows, besides the founders. */
+    /** The nodes that every node knows, in addition to the initial members. */
     default List<String> contacts() {
         return List.of();
     }
 
-    /** A leader says that its group dozes. */
+    /** A leader has made its group quiescent. */
     default void dozes() {}
 
-    /** Who watches. */
     SimObserver observer();
 
-    /** The process of the node ends between two effects. */
+    /** Thrown to crash a node's process between two effects. */
     final class Crash extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -3,16 +3,15 @@ package io.murmuration.testkit.sim.node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that will happen: a message arrives, a timer rings, a disk has synced, or the world does something by
- * itself.
+ * A scheduled event: a message, a timer, a completed fsync or an action of the environment.
  *
- * @param at when, in nanoseconds of the world
- * @param order which of two at the same time comes first
- * @param node where, or null for the world itself
- * @param life the life of the receiver that is meant, or -1 for whichever lives then
- * @param from the sender in words, null if there is none
- * @param to the receiver, null for the world and for the node itself
- * @param message what the receiver is told, or a {@link Deed}
+ * @param at the time, in nanoseconds since the start of the run
+ * @param order orders events with the same time
+ * @param node the node, or null for a global event
+ * @param life the receiver's instance, or {@link #ANY_LIFE}
+ * @param from the sender's name, or null if there is none
+ * @param to the receiver, or null for an event that is not addressed to an actor
+ * @param message the message, or a {@link Deed}
  */
 public record Event(
         long at,
@@ -23,14 +22,14 @@ public record Event(
         @Nullable ActorKind to,
         Object message)
         implements Comparable<Event> {
-    /** For whichever life of the receiver there is. */
+    /** Addresses whichever instance of the receiver is running at delivery. */
     public static final long ANY_LIFE = -1;
 
     /**
-     * What the world does by itself.
+     * An action of the environment.
      *
-     * @param what in words, empty if it is not worth a line
-     * @param act does it
+     * @param what its description in the trace, or empty to omit it
+     * @param act performs it
      */
     public record Deed(String what, Runnable act) {
         @Override
@@ -39,7 +38,7 @@ public record Event(
         }
     }
 
-    /** A timer of an actor, by the time of its node's clock. */
+    /** An actor's timer, with its deadline on the node's clock. */
     public record Ring(long local) {
         @Override
         public String toString() {
@@ -51,7 +50,7 @@ public record Event(
         return new Event(until, order, node, life, from, to, message);
     }
 
-    /** It waits in a mailbox, and is lost with it. */
+    /** Holds the event in the mailbox of one instance of the receiver, so that it is lost if that instance stops. */
     public Event keptFor(long receiver, long until) {
         return new Event(until, order, node, receiver, from, to, message);
     }

@@ -10,7 +10,7 @@ import io.murmuration.core.model.Payload;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Events in words: as short as can be read. */
+/** Formats events, entries and nodes compactly for traces and violation reports. */
 public final class EventFormatter {
     private static final Pattern UUID_TAIL = Pattern.compile("([0-9a-f]{4})[0-9a-f]{4}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
     private static final Pattern ENTRY_ID = Pattern.compile("EntryId\\[index=(-?\\d+), term=(-?\\d+)]");
@@ -20,22 +20,22 @@ public final class EventFormatter {
     private EventFormatter() {}
 
     public static String of(Object message) {
-        Object meant = message instanceof Wire wire ? wire.body() : message;
-        String words = meant.toString();
-        words = UUID_TAIL.matcher(words).replaceAll("$1");
-        words = ENTRY_ID.matcher(words).replaceAll("$1@$2");
-        words = ENTRY.matcher(words).replaceAll("[$1 ");
-        words = ENCODED.matcher(words).replaceAll("$1");
-        int at = words.indexOf("$$Lambda");
-        return at < 0 ? words : words.substring(0, at).replaceAll("reader=\\S*$", "reader]");
+        Object body = message instanceof Wire wire ? wire.body() : message;
+        String text = body.toString();
+        text = UUID_TAIL.matcher(text).replaceAll("$1");
+        text = ENTRY_ID.matcher(text).replaceAll("$1@$2");
+        text = ENTRY.matcher(text).replaceAll("[$1 ");
+        text = ENCODED.matcher(text).replaceAll("$1");
+        int at = text.indexOf("$$Lambda");
+        return at < 0 ? text : text.substring(0, at).replaceAll("reader=\\S*$", "reader]");
     }
 
     public static String of(List<Entry> entries) {
-        StringBuilder words = new StringBuilder();
+        StringBuilder text = new StringBuilder();
         for (Entry entry : entries) {
-            words.append(words.length() == 0 ? "" : " ").append(of(entry));
+            text.append(text.length() == 0 ? "" : " ").append(of(entry));
         }
-        return words.toString();
+        return text.toString();
     }
 
     public static String of(Entry entry) {
@@ -48,20 +48,20 @@ public final class EventFormatter {
         return entry.id() + what;
     }
 
-    /** One node, for the end of a report. */
+    /** Summarizes the state of a node for a violation report. */
     public static String of(SimNode node, long now) {
         Election election = node.election();
         ReplicatedLog log = node.log();
         Machine<?> machine = node.machine();
         if (election == null || log == null || machine == null) {
             String why = !node.up()
-                    ? "does not run"
+                    ? "is down"
                     : node.closed() ? "is stopped" : node.lost() ? "lost its disk" : node.obstacle();
             return node.name() + ": " + why;
         }
         View view = election.view(node.clock().nanos(now));
         return node.name() + ": " + view.role().word() + " of term " + view.term() + ", fence " + log.fence()
-                + (log.leading() ? " (its Log leads)" : "") + ", log to " + log.last() + ", durable "
+                + (log.leading() ? " (Log is leading)" : "") + ", last entry " + log.last() + ", durable "
                 + log.durable() + ", committed " + log.commit() + ", applied "
                 + machine.applied().index()
                 + (view.whyNoLeader() == null ? "" : ", no leader: " + view.whyNoLeader());

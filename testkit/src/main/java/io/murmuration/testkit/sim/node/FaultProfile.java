@@ -9,20 +9,21 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * How unkind one world is: drawn from its seed. One world in eight is quiet; in the others each kind of fault is there
- * or not (swarm testing, Groce and others 2012: a mix of everything hides what a mix of few finds), and rare or not.
+ * The faults, rates and limits of one run, chosen randomly from its seed. One run in eight has no faults. In the
+ * others, each kind of fault is absent, rare or frequent, because enabling everything hides bugs that a small mix finds
+ * (swarm testing, Groce et al. 2012).
  */
 public final class FaultProfile {
     public static final long MICRO = 1_000;
     public static final long MILLI = 1_000_000;
     public static final long SECOND = 1_000_000_000;
 
-    private static final double ORDERED = 0.4;
-    private static final double FORGETFUL = 0.2;
+    private static final double ADMIN_REQUEST_CHANCE = 0.4;
+    private static final double FEW_SESSIONS_CHANCE = 0.2;
     private static final double LATER = 0.25;
     private static final double ACTIVATED = 0.7;
 
-    /** A restore has the most outcomes, so it is drawn more often. */
+    /** A restore has the most outcomes, so it is chosen more often. */
     private static final List<Fault> INCIDENTS = List.of(
             Fault.RESTORE_FROM_COPY,
             Fault.RESTORE_FROM_COPY,
@@ -30,13 +31,13 @@ public final class FaultProfile {
             Fault.WIPED_FOUNDER,
             Fault.DELETE_GROUP);
 
-    /** Whoever names so few kinds of fault wants to see most of them at once. */
+    /** If at most this many kinds of fault are allowed, most runs enable most of them. */
     private static final int FEW = 5;
 
     private static final double NAMED = 0.8;
     private static final List<Double> DENSITIES = List.of(0.08, 0.15, 0.3, 0.6);
 
-    /** T in nanoseconds. What hurts by lasting long is measured in it, so that it hurts a group with any T. */
+    /** T in nanoseconds. Fault durations are multiples of it, so that faults matter with any election timeout. */
     public final long timeout;
 
     public final Set<Fault> faults = EnumSet.noneOf(Fault.class);
@@ -47,37 +48,45 @@ public final class FaultProfile {
     public final double slowSync;
     public final double failingSync;
     public final double crashBetweenEffects;
-    /** Whether a message that meets a cut link waits for its end instead of being lost, as in a full TCP buffer. */
+    /**
+     * The probability that a message on a cut link is buffered until the link heals, as TCP does, instead of being
+     * lost.
+     */
     public final double keptAtCut;
-    /** The mean time between two faults of the world. */
+    /** The mean time between two injected faults. */
     public final long interval;
-    /** The longest usual time of a message between actors of one node: on a loaded machine they overtake each other. */
+    /**
+     * The longest normal delay of a message between actors of one node. On a loaded machine, messages overtake each
+     * other.
+     */
     public final long step;
-    /** The usual time of a message between nodes, and of a sync. */
+    /** The normal delay of a message between nodes. */
     public final long hop;
 
+    /** The normal duration of an fsync. */
     public final long sync;
+
     public final long driftPpm;
-    /** How many callers stand where the user asked for one: in some worlds there is a crowd. */
+    /** The factor by which the requested number of clients is multiplied. */
     public final int crowd;
-    /** How many bytes each command weighs: in some worlds a message holds few of them, and bounds are reached. */
+    /** Extra bytes per command, so that some runs fit few commands in a message and reach the size limits. */
     public final int weight;
-    /** Whether leaders replace members that have lost their disks by themselves, where members change at all. */
+    /** Whether leaders automatically replace members that have lost their disks, in runs with membership changes. */
     public final boolean replacesLost;
-    /** In most worlds snapshots are taken often, in some there is little room for the log, and sessions expire soon. */
+    /** Most runs take frequent snapshots. Some have little memory for the log, or expire sessions early. */
     public final NodeLimits limits;
 
     private long memoryBytesMax = Long.MAX_VALUE;
 
-    /** What operators do is drawn behind all the rest. */
-    private static final Set<Fault> ORDERS = EnumSet.of(Fault.CHANGE_MEMBERS, Fault.HAND_OVER);
+    /** Admin requests, which are chosen after the other faults. */
+    private static final Set<Fault> ADMIN_REQUESTS = EnumSet.of(Fault.CHANGE_MEMBERS, Fault.HAND_OVER);
 
     private static final Set<Fault> FAULTS = EnumSet.range(Fault.LOSS, Fault.CLOCK_JUMP);
 
     public FaultProfile(Set<Fault> allowed, int nodes, long timeout, SimRandom random) {
         this.timeout = timeout;
         boolean quiet = random.chance(0.125);
-        // In many worlds few kinds of fault strike often: a rare story must not be cut short by all the others.
+        // Many runs have few kinds of fault, so that other faults do not interrupt a rare sequence of events.
         double drawnDensity = random.pick(DENSITIES);
         double density = allowed.size() <= FEW ? NAMED : drawnDensity;
         for (Fault fault : FAULTS) {
@@ -105,19 +114,19 @@ public final class FaultProfile {
         NodeLimits wide = limits(
                 crowded && random.nextBoolean() ? 100_000 + 4L * weight : NodeLimits.WIDE.gatewayBytesMax(), random);
         replacesLost = random.nextBoolean();
-        for (Fault order : ORDERS) {
-            if (random.chance(ORDERED) && allowed.contains(order)) {
-                faults.add(order);
+        for (Fault request : ADMIN_REQUESTS) {
+            if (random.chance(ADMIN_REQUEST_CHANCE) && allowed.contains(request)) {
+                faults.add(request);
             }
         }
-        boolean forgetful = random.chance(allowed.size() <= FEW ? NAMED : FORGETFUL) && !faults.isEmpty();
-        if (forgetful && allowed.contains(Fault.FEW_SESSIONS)) {
+        boolean fewSessions = random.chance(allowed.size() <= FEW ? NAMED : FEW_SESSIONS_CHANCE) && !faults.isEmpty();
+        if (fewSessions && allowed.contains(Fault.FEW_SESSIONS)) {
             faults.add(Fault.FEW_SESSIONS);
         }
-        limits = has(Fault.FEW_SESSIONS) ? forgetful(wide, nodes, random) : wide;
+        limits = has(Fault.FEW_SESSIONS) ? fewSessions(wide, nodes, random) : wide;
     }
 
-    /** Draws from a stream of its own, so that the rest of a seed's run is the same with and without these. */
+    /** Uses a separate random stream, so that these faults do not change the other choices of a seed. */
     public void drawLater(Set<Fault> allowed, SimRandom random) {
         boolean few = allowed.size() <= FEW;
         for (Fault fault : List.of(Fault.UPGRADE, Fault.MUTABLE_STATE)) {
@@ -127,8 +136,8 @@ public final class FaultProfile {
         }
     }
 
-    /** Each node has room for a session of its own once there is peace. */
-    private static NodeLimits forgetful(NodeLimits wide, int nodes, SimRandom random) {
+    /** Limits the sessions, but leaves room for one per node so that the group recovers after the faults end. */
+    private static NodeLimits fewSessions(NodeLimits wide, int nodes, SimRandom random) {
         int sessions = random.nextInt(nodes, 2 * nodes + 1);
         long bytes = random.nextInt(200, 3_000);
         Sessions.Bounds bounds = wide.machine().sessions();
@@ -159,7 +168,7 @@ public final class FaultProfile {
                 gatewayBytesMax, snapshots && narrow ? least : NodeLimits.WIDE.logBytesMax(), tail, chunk, machine);
     }
 
-    /** How many of all nodes found the group: where members change, some wait to be added. */
+    /** The number of initial members. In runs with membership changes, the other nodes wait to be added. */
     public int founders(int all, SimRandom random) {
         return has(Fault.CHANGE_MEMBERS) ? 1 + random.nextInt(all) : all;
     }
@@ -168,13 +177,13 @@ public final class FaultProfile {
         return faults.contains(fault);
     }
 
-    /** Drawn also where it is not used, so that one kind of fault more or less does not move the others. */
+    /** Draws a number even if the fault is disabled, so that enabling a fault does not change the other rates. */
     private double rate(Fault fault, double least, double most, SimRandom random) {
         double drawn = least * StrictMath.pow(most / least, random.nextDouble());
         return has(fault) ? drawn : 0;
     }
 
-    /** Draws from a stream of its own too. An incident needs the latest level, and is the only one of its run. */
+    /** Uses a separate random stream. An incident needs the latest feature level, and a run has at most one. */
     public void drawIncident(Set<Fault> allowed, boolean oneGroup, SimRandom random) {
         boolean few = allowed.size() <= FEW;
         if (has(Fault.UPGRADE) || !random.chance(few ? NAMED : ACTIVATED)) {
@@ -189,7 +198,7 @@ public final class FaultProfile {
         }
     }
 
-    /** Draws from a stream of its own too. The budget is in the range of what the logs of a short run hold. */
+    /** Uses a separate random stream. The budget is about the size of the logs of a short run. */
     public void drawMemory(Set<Fault> allowed, SimRandom random) {
         boolean few = allowed.size() <= FEW;
         if (random.chance(few ? NAMED : LATER) && allowed.contains(Fault.SCARCE_MEMORY) && (few || !faults.isEmpty())) {

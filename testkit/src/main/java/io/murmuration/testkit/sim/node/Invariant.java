@@ -3,53 +3,58 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.testkit.sim.Violation;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold after every step, in one sentence each, with the section that says so. */
+/**
+ * The invariants that the simulator checks. Citations refer to the Raft paper, unless they name the thesis or a fence
+ * rule (F1 to F5).
+ */
 public enum Invariant {
     ELECTION_SAFETY("At most one leader can be elected in a given term (figure 3, §5.2)."),
     LEADER_APPEND_ONLY("A leader never overwrites or deletes entries in its log (figure 3, §5.3)."),
-    LOG_MATCHING("Two logs that hold an entry of one index and term are identical up to it (figure 3, §5.3)."),
+    LOG_MATCHING("Two logs that share an entry's index and term are identical up to that entry (figure 3, §5.3)."),
     LEADER_COMPLETENESS("A committed entry is in the log of the leader of every later term (figure 3, §5.4)."),
-    SNAPSHOT_FIRST("What is dropped from a log is committed and in a durable snapshot of the node (§7)."),
+    SNAPSHOT_FIRST("Compacted entries are committed and in a durable local snapshot (§7)."),
     STATE_MACHINE_SAFETY("No two servers apply different entries at one index (figure 3, §5.4.3)."),
-    STATE_IS_A_VALUE("A state never changes once a fold was given or has returned it (promise of the fold)."),
+    STATE_IS_A_VALUE("A state is never modified after a fold has received or returned it."),
     SAME_STATE("Replicas that applied the same entries have the same state and gave the same replies (§2)."),
-    ENTRIES_BY_LEADER("Entries of a term are made by that term's leader only (§5.2)."),
-    FENCE("A node that votes in a term acknowledges nothing of a lower term from then on (F2, F3)."),
-    BALLOT_FIRST("Term and vote are durable before anything is said of them (figure 2, F1)."),
-    WON_BY_MAJORITY("Whoever leads a term has the votes of a majority in that term (§5.2)."),
-    FOUNDED_ONCE("A group is founded once: all disks name one group and the same founders."),
-    ONE_VOTE("A node gives one vote in a term, to one candidate (§5.2)."),
-    TERM_NEVER_FALLS("A node's term never falls, not even over its restarts (figure 2)."),
-    COMMIT_NEVER_FALLS("The commit index of a replica never falls while it lives (figure 2)."),
+    ENTRIES_BY_LEADER("Only the leader of a term creates entries of that term (§5.2)."),
+    FENCE("After voting in a term, a node acknowledges nothing from a lower term (fence rules F2 and F3)."),
+    BALLOT_FIRST("A term or vote is durable before it is sent (figure 2, fence rule F1)."),
+    WON_BY_MAJORITY("A leader has the votes of a majority in its term (§5.2)."),
+    FOUNDED_ONCE("A group is bootstrapped once: all disks have the same group id and initial members."),
+    ONE_VOTE("A node votes for at most one candidate per term (§5.2)."),
+    TERM_NEVER_FALLS("A node's term never decreases, even across restarts (figure 2)."),
+    COMMIT_NEVER_FALLS("The commit index of a running replica never decreases (figure 2)."),
     APPLIED_NEVER_FALLS(
-            "The applied index of a replica never falls while it lives, nor passes its commit index (figure 2)."),
-    ACKNOWLEDGED_IS_DURABLE("What a follower acknowledges is durable on its disk (figure 2)."),
-    COMMITS_OWN_TERM("A leader commits by counting only entries of its own term (§5.4.2, figure 8)."),
-    COMMITTED_IS_DURABLE("What is committed is durable on a majority (§5.3, §5.4.2)."),
+            "The applied index of a running replica never decreases or exceeds its commit index (figure 2)."),
+    ACKNOWLEDGED_IS_DURABLE("A follower acknowledges only entries that are durable on its disk (figure 2)."),
+    COMMITS_OWN_TERM("A leader commits by counting replicas only for entries of its own term (§5.4.2, figure 8)."),
+    COMMITTED_IS_DURABLE("Committed entries are durable on a majority (§5.3, §5.4.2)."),
     EXACTLY_ONCE("No command takes effect twice (§8, thesis 6.3)."),
-    HONEST_OUTCOME("A command of which \"not applied\" was said has no effect, ever."),
-    TRUE_ANSWER("A caller is told the index and the reply of the fold that carried its command out (§8)."),
-    REAL_TIME("A call takes effect behind all that was known to be committed when it began (§8, linearizability)."),
-    TRUE_READ("A read returns the state at some index between its call and its end (thesis 6.4)."),
-    NEVER_FORGETS("What a journal says after a restart is what was durable before it (figure 2)."),
-    LOG_TIME("The time that the log tells never runs backwards, and is the same everywhere."),
+    HONEST_OUTCOME("A command that was reported as not applied never takes effect."),
+    TRUE_ANSWER("A caller receives the index and reply of the fold that applied its command (§8)."),
+    REAL_TIME("A call takes effect after all entries known to be committed when it began (§8, linearizability)."),
+    TRUE_READ("A read returns the state at some index between its start and its completion (thesis 6.4)."),
+    NEVER_FORGETS("After a restart, a journal recovers everything that was durable (figure 2)."),
+    LOG_TIME("Log time never runs backwards and is the same on every replica."),
     PROMPT_RESIGNATION(
-            "A leader whose disk, Log, fold or way to the others stands still leads no more two stall time-outs later,"
-                    + " if a majority without it is well."),
-    STEADY_LEADER("A leader hands over of its own accord only if something stands still."),
+            "A leader whose disk, Log, fold or replication stalls gives up leadership within 8 election timeouts,"
+                    + " if a healthy majority can take over."),
+    STEADY_LEADER("A leader transfers leadership unprompted only after a stall."),
     GENTLE_RETIREMENT(
-            "Who is stopped in order hands over first: no election time-out passes without a leader (thesis 3.10)."),
-    OWN_GROUP("A group takes nothing of another one for its own: no message, no record, no command."),
-    NEIGHBOURS_LIVE("A replica that stops leaves the other groups of its node alone."),
-    WAKES("Nobody dozes on while a replica that it relies on has ended (many groups)."),
-    FEATURE_LEVEL("A feature level is activated only while all members allow it, never falls, and precedes its use."),
-    ENCODING("Every command, reply and state is the same after it was encoded and decoded."),
+            "A leader that shuts down gracefully transfers leadership first, so the group is leaderless for at most"
+                    + " an election timeout (thesis 3.10)."),
+    OWN_GROUP("A group accepts no message, record or command of another group."),
+    NEIGHBOURS_LIVE("Stopping a replica does not affect the other groups on its node."),
+    WAKES("A quiescent replica wakes when a replica that it relies on stops."),
+    FEATURE_LEVEL(
+            "A feature level is activated only while all members allow it, never decreases, and precedes its use."),
+    ENCODING("Every command, reply and state is unchanged after encoding and decoding."),
     STILL_STATE("Nothing is folded into a mutable state while its snapshot is being encoded."),
-    COMMIT_SURVIVES("A replica never gives up an entry that its journal notes as committed, nor reads before it."),
+    COMMIT_SURVIVES("A replica never drops an entry stored as committed, or serves a read from before it."),
     NO_FALSE_ALARM("A replica halts only if histories have forked, or its group was bootstrapped by mistake."),
     INCIDENT_FOUND("A fork halts every member, a duplicate group halts, and a deleted group is erased everywhere."),
-    LAW("What the user said of every state is true of every state."),
-    LIVENESS("When faults end, a leader is elected, every open call ends, and all replicas become equal (§5.6).");
+    LAW("Every state satisfies the predicates passed to always()."),
+    LIVENESS("After the faults end, a leader is elected, every call completes, and all replicas converge (§5.6).");
 
     private final String sentence;
 
@@ -65,7 +70,7 @@ public enum Invariant {
         return new Violation(name(), what);
     }
 
-    /** {@return the invariant of a name, or null for what a core itself found} */
+    /** {@return the invariant with this name, or null if there is none, as for a failure that a core detected} */
     public static @Nullable Invariant named(String name) {
         for (Invariant invariant : values()) {
             if (invariant.name().equals(name)) {

@@ -14,10 +14,10 @@ public sealed interface Message {
     /** Starts the election or the state machine. */
     record Start() implements Message {}
 
-    /** This run of the replica has looked for its newest snapshot. */
+    /** This instance of the replica has finished looking for its newest snapshot. */
     record SnapshotFound(long life) implements Message {}
 
-    /** The replica runs. */
+    /** The replica is running. */
     record ReplicaUp(UUID group) implements Message {}
 
     /** A client's request. Its timeout starts at {@code nanos}, on its node's clock. */

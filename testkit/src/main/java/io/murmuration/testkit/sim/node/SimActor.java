@@ -39,7 +39,7 @@ class SimActor implements ReplicaHost {
         node.arm(kind, deadline);
     }
 
-    /** The trace shows what led to each log line. */
+    /** Discards log lines, because the trace already shows their causes. */
     @Override
     public Logger log() {
         return NOPLogger.NOP_LOGGER;

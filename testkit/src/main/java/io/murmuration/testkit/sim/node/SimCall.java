@@ -4,15 +4,15 @@ import io.murmuration.core.model.Order;
 import io.murmuration.machine.Command;
 import org.jspecify.annotations.Nullable;
 
-/** One command or read of a simulated caller, or an order of an operator, from its call to its end. Mutable. */
+/** A simulated client's command or read, or an operator's admin request, with its outcome. Not thread-safe. */
 public final class SimCall {
-    /** What became of it, as the caller knows. */
+    /** The outcome, as the client sees it. */
     public enum Status {
         OPEN,
         OK,
-        /** It surely had no effect and never will have. */
+        /** The call had no effect and never will. */
         FAILED,
-        /** It may have taken effect, or still do so. */
+        /** The call may have taken effect, or may still do so. */
         UNKNOWN
     }
 
@@ -22,22 +22,22 @@ public final class SimCall {
     /** Null for a read. */
     public final @Nullable Command<?> command;
 
-    /** What an operator wants, or null. */
+    /** The admin request, or null for a command or read. */
     public final @Nullable Order order;
 
     public final boolean local;
     public final long calledAt;
-    final long patience;
-    /** The highest index that was known to be committed when this was called: what it sees must not be older. */
+    final long timeoutNanos;
+    /** The highest index known to be committed when the call began. The call must not see an older state. */
     public final long floor;
 
     public Status status = Status.OPEN;
     public long endedAt;
-    /** Where it took effect, or whose state it read. */
+    /** The index at which the command took effect, or of the state that was read. */
     public long index;
-    /** What the caller was told: a reply, the reason of a rejection, a state, or a failure in words. */
+    /** The client's result: a reply, a rejection reason, a state or an error message. */
     public @Nullable Object answer;
-    /** The index at which a fold was seen to carry it out; 0 if none was. */
+    /** The index at which a fold applied the command, or 0 if none has. */
     public long foldedAt;
 
     public SimCall(
@@ -47,14 +47,14 @@ public final class SimCall {
             @Nullable Command<?> command,
             boolean local,
             long calledAt,
-            long patience,
+            long timeoutNanos,
             long floor) {
-        this(number, caller, node, command, null, local, calledAt, patience, floor);
+        this(number, caller, node, command, null, local, calledAt, timeoutNanos, floor);
     }
 
-    /** An order of an operator. */
-    public SimCall(long number, String node, Order order, long calledAt, long patience) {
-        this(number, (int) number, node, null, order, false, calledAt, patience, 0);
+    /** Creates an admin request. */
+    public SimCall(long number, String node, Order order, long calledAt, long timeoutNanos) {
+        this(number, (int) number, node, null, order, false, calledAt, timeoutNanos, 0);
     }
 
     private SimCall(
@@ -65,7 +65,7 @@ public final class SimCall {
             @Nullable Order order,
             boolean local,
             long calledAt,
-            long patience,
+            long timeoutNanos,
             long floor) {
         this.order = order;
         this.number = number;
@@ -74,14 +74,14 @@ public final class SimCall {
         this.command = command;
         this.local = local;
         this.calledAt = calledAt;
-        this.patience = patience;
+        this.timeoutNanos = timeoutNanos;
         this.floor = floor;
     }
 
     @Override
     public String toString() {
         if (order != null) {
-            return "order " + number + " " + order;
+            return "admin request " + number + " " + order;
         }
         String what = command != null ? command.toString() : local ? "local read" : "read";
         return "call " + number + " " + what;

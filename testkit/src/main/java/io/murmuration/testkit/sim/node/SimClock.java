@@ -1,8 +1,8 @@
 package io.murmuration.testkit.sim.node;
 
 /**
- * The clocks of one node: a monotonic one that drifts, and a wall clock that may jump as well. Mutable. All times of
- * the simulated world are nanoseconds since its beginning.
+ * The clocks of one node: a monotonic clock that can drift, and a wall clock that can jump. Not thread-safe. Each
+ * {@code now} is simulated time, in nanoseconds since the start of the run.
  */
 public final class SimClock {
     private static final long MILLION = 1_000_000;
@@ -13,7 +13,7 @@ public final class SimClock {
     private long driftPpm;
     private long wallOffsetMillis;
 
-    /** @param shown what the monotonic clock shows at the beginning of the world: any number */
+    /** @param shown the arbitrary value of the monotonic clock at the start of the run */
     SimClock(long shown) {
         this.shown = shown;
     }
@@ -25,12 +25,12 @@ public final class SimClock {
         driftPpm = ppm;
     }
 
-    /** This clock alone goes on: no two clocks of a group need agree on how long something took. */
+    /** Advances only this node's monotonic clock, so that nodes disagree on how much time has passed. */
     public void advance(long nanos) {
         shown += nanos;
     }
 
-    /** The wall clock is set. */
+    /** Shifts the wall clock. */
     public void jump(long millis) {
         wallOffsetMillis += millis;
     }
@@ -40,7 +40,9 @@ public final class SimClock {
         return shown + passed + passed / MILLION * driftPpm + passed % MILLION * driftPpm / MILLION;
     }
 
-    /** When the clock will show this time, roughly: what wakes too early is woken again. */
+    /**
+     * The approximate simulated time at which the clock reaches {@code local}. A timer that fires early is set again.
+     */
     public long when(long local, long now) {
         long wait = Math.max(0, local - nanos(now));
         return now + wait - wait / MILLION * driftPpm;

@@ -19,16 +19,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a value as the number under which it is kept: as fast as nothing, and the same in every run. Equal replies
- * have one number, so that what nodes remember of them can be compared; each command has one of its own. Before that,
- * each value passes through the production codec, if there is one, and must be the same afterwards.
+ * Encodes a value as its index in a table, which is fast and deterministic. Equal replies share an index, so that the
+ * nodes' reply caches can be compared. Each command gets its own. If there is a production codec, every value must
+ * first survive a round trip through it.
  */
 public final class SimCodec implements Codec {
     private static final int SNAPSHOT_BYTES_MAX = 5_000;
-    /** So that pieces and blocks do not end in the same places. */
+    /** Chosen so that block boundaries differ from chunk boundaries. */
     private static final int BLOCK_BYTES = 700;
 
-    /** While nodes are upgraded, one command of so many needs the latest level. Its serializer's id says so. */
+    /**
+     * During upgrades, one in this many commands needs the latest feature level, which is stored as its serializer id.
+     */
     private static final int MARKED_ONE_IN = 4;
 
     private final List<Object> values = new ArrayList<>();
@@ -53,12 +55,12 @@ public final class SimCodec implements Codec {
         mutable = pausesSnapshots;
     }
 
-    /** From now on each command weighs so many bytes more, for whoever counts them. */
+    /** Adds this many bytes to the size of each later command. */
     public void weigh(int bytes) {
         weight = bytes;
     }
 
-    /** A command that is asked. A fold may reply one, too: that is a reply as any other. */
+    /** Encodes a submitted command. A command that a fold returns as its reply is encoded like any other reply. */
     Encoded asked(Command<?> command) {
         check("The command", command, codec -> codec.encodeForLog(command));
         Encoded encoded =
@@ -86,7 +88,7 @@ public final class SimCodec implements Codec {
         return new EncodedState(whole.serializer(), whole.manifest(), Blocks.of(whole.bytes()));
     }
 
-    /** A node in production would keep a snapshot of this state. */
+    /** Checks that the production codec could write a snapshot of this state. */
     public void requireSnapshot(Object state) {
         check("The state", state, codec -> codec.encodeState(state, Integer.MAX_VALUE));
     }
@@ -101,7 +103,8 @@ public final class SimCodec implements Codec {
             try {
                 encoding.accept(production);
             } catch (CodecException refused) {
-                throw Invariant.ENCODING.violatedBy(what + " " + value + " is refused. " + refused.getMessage());
+                throw Invariant.ENCODING.violatedBy(
+                        what + " " + value + " was rejected by the codec. " + refused.getMessage());
             }
         }
     }
@@ -111,7 +114,7 @@ public final class SimCodec implements Codec {
                 value, reply -> numbered(reply, reply.getClass().getName()));
     }
 
-    /** One text for all commands of a class: what weighs in the bounds weighs nothing in memory. */
+    /** Pads the manifest. All commands of a class share it, so it counts toward the limits but uses little memory. */
     private String weighed(String name) {
         return name + " ".repeat(weight);
     }
@@ -123,7 +126,7 @@ public final class SimCodec implements Codec {
         return new Encoded(0, manifest, number);
     }
 
-    /** A snapshot as bytes: the number under which it is kept, and as many more as make it travel in pieces. */
+    /** Encodes a snapshot as its index in a table, padded so that it can span several chunks. */
     Blocks encode(Snapshot snapshot) {
         int number = snapshots.size();
         snapshots.add(snapshot);
@@ -147,7 +150,10 @@ public final class SimCodec implements Codec {
         return values.get(ByteBuffer.wrap(encoded.bytes()).getInt());
     }
 
-    /** Equal, but not the same: all nodes live in one JVM, where a fold that goes by hash order would not be found. */
+    /**
+     * Returns an equal state with a different iteration order. All nodes share one JVM, which would otherwise hide a
+     * fold that depends on hash order.
+     */
     @Override
     public Object decodeState(EncodedState encoded) {
         return Reordered.of(Codec.super.decodeState(encoded));

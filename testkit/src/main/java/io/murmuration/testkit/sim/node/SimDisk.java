@@ -15,15 +15,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Store with the disk below it: records in the order in which they were handed over, a synced prefix, and behind it
- * what a crash may lose. Mutable. Like the real Store it fills ballots into bases, says <em>written</em> only after a
- * sync that began after the write, and deletes what a durable base makes needless. Beside it the snapshots, each of
- * them durable. Records are counted from 0, deleted ones too.
+ * Simulates a replica's journal and snapshot store. The journal has a synced prefix, followed by records that a crash
+ * may lose. Snapshots are always durable. Not thread-safe.
+ *
+ * <p>Like the real Store, it adds the term and vote to each base record, acknowledges a write only after an fsync that
+ * began after it, and deletes the records that a durable base makes obsolete. Record counts include deleted records.
  */
 public final class SimDisk {
     private final List<StoreRecord> records = new ArrayList<>();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    private final ArrayDeque<Needless> needless = new ArrayDeque<>();
+    private final ArrayDeque<Obsolete> obsolete = new ArrayDeque<>();
     private final TreeMap<Long, Blocks> snapshots = new TreeMap<>();
     private JournalPrefix prefix = new JournalPrefix();
     private int deleted;
@@ -38,29 +39,28 @@ public final class SimDisk {
     /**
      * A write that is not durable yet.
      *
-     * @param owner who handed it over
-     * @param sequence the owner's count of writes
-     * @param life the life of the owner
-     * @param end how many records there are with it
+     * @param owner the actor that sent it
+     * @param sequence the owner's sequence number for the write
+     * @param life the owner's instance
+     * @param end the record count after this write
      */
     record Waiting(StoreMessage.Owner owner, long sequence, long life, int end) {}
 
-    /** Once a record is durable, all up to another one may go; both as counts. */
-    private record Needless(int durable, int upTo) {}
+    /** Once {@code durable} records are synced, the first {@code upTo} may be deleted. */
+    private record Obsolete(int durable, int upTo) {}
 
-    /** Takes a write. */
     void write(StoreMessage.Write write, long life) {
-        LastBallot order = ballot;
-        if (order == null) {
-            throw new AssertionError("The Store is handed a write before it has read its journal.");
+        LastBallot lastBallot = ballot;
+        if (lastBallot == null) {
+            throw new AssertionError("The Store received a write before it recovered its journal.");
         }
-        write.records().forEach(next -> add(order.next(next)));
+        write.records().forEach(next -> add(lastBallot.next(next)));
         waiting.add(new Waiting(write.owner(), write.sequence(), life, count()));
     }
 
     /**
-     * A sync covers what was written before it. Returns false if one is under way, or there is nothing to do; what a
-     * crash has left is not looked at before it is read.
+     * Starts an fsync of everything written so far. Returns false if one is in flight, nothing is unsynced, or the
+     * journal has not been recovered since the last crash.
      */
     boolean startSync() {
         if (busy || synced == count() || ballot == null) {
@@ -79,7 +79,7 @@ public final class SimDisk {
     private void remember(int number, StoreRecord record) {
         int upTo = (int) prefix.next(number, record);
         if (upTo > 0) {
-            needless.add(new Needless(number, upTo));
+            obsolete.add(new Obsolete(number, upTo));
         }
     }
 
@@ -87,10 +87,10 @@ public final class SimDisk {
         return deleted + records.size();
     }
 
-    /** Deletes what durable bases make needless; a Store may do so at any time later, or never. */
-    void deleteNeedless() {
-        while (!needless.isEmpty() && needless.peek().durable() <= synced) {
-            int upTo = needless.remove().upTo();
+    /** Deletes the records that durable bases have made obsolete. A Store may do this at any later time, or never. */
+    void deleteObsolete() {
+        while (!obsolete.isEmpty() && obsolete.peek().durable() <= synced) {
+            int upTo = obsolete.remove().upTo();
             if (upTo > deleted) {
                 records.subList(0, upTo - deleted).clear();
                 deleted = upTo;
@@ -98,12 +98,12 @@ public final class SimDisk {
         }
     }
 
-    /** The newest snapshot can no longer be read. */
+    /** Makes the newest snapshot unreadable. */
     public void damageSnapshot() {
         snapshots.pollLastEntry();
     }
 
-    /** Whether the log rests on a snapshot that can no longer be read. */
+    /** Whether the log's base needs a snapshot that is no longer readable. */
     public boolean withoutState() {
         long base = 0;
         for (StoreRecord record : records) {
@@ -121,17 +121,17 @@ public final class SimDisk {
         saved = Math.max(saved, index);
     }
 
-    /** The highest index of a snapshot that ever was durable here. */
+    /** The highest index of any snapshot that has been durable on this disk. */
     public long saved() {
         return saved;
     }
 
-    /** The snapshots that can be read, by their index. */
+    /** The readable snapshots, by index. */
     public NavigableMap<Long, Blocks> snapshots() {
         return snapshots;
     }
 
-    /** The sync has succeeded: these writes are durable. */
+    /** Completes the fsync and returns the writes that became durable. */
     List<Waiting> synced() {
         busy = false;
         synced = syncing;
@@ -142,7 +142,7 @@ public final class SimDisk {
         return done;
     }
 
-    /** The process ends: of what was not synced the first so many records are there afterwards. */
+    /** Simulates a crash that keeps the first {@code kept} unsynced records. */
     void crash(int kept) {
         while (count() > synced + kept) {
             records.remove(records.size() - 1);
@@ -152,7 +152,7 @@ public final class SimDisk {
         ballot = null;
     }
 
-    /** All is lost. */
+    /** Erases the disk. */
     public void wipe() {
         records.clear();
         snapshots.clear();
@@ -163,7 +163,7 @@ public final class SimDisk {
         damaged = false;
     }
 
-    /** A durable record no longer reads as it was written. */
+    /** Corrupts a durable record. */
     public void damage() {
         damaged = true;
     }
@@ -189,27 +189,27 @@ public final class SimDisk {
         return records.isEmpty();
     }
 
-    /** Whether the sync that is under way is to make something of this durable. */
+    /** Whether the fsync in flight includes records of this journal. */
     boolean syncing() {
         return busy;
     }
 
-    /** Whether all that was handed over is durable. */
+    /** Whether every write is durable. */
     boolean idle() {
         return waiting.isEmpty() && !busy;
     }
 
     /**
-     * Reads the journal. What is read is written anew and synced before anybody hears of it, since what the last
-     * process wrote may have been in the page cache only.
+     * Reads the journal. It first syncs all surviving records, because the previous process may have left them only in
+     * the page cache.
      */
     Recovered recover() {
         if (busy) {
-            throw new AssertionError("A journal is not read while another Store writes to it.");
+            throw new AssertionError("Cannot recover a journal while another Store is writing to it.");
         }
         synced = count();
         prefix = new JournalPrefix();
-        needless.clear();
+        obsolete.clear();
         for (int at = 0; at < records.size(); at++) {
             remember(deleted + at + 1, records.get(at));
         }
@@ -230,12 +230,12 @@ public final class SimDisk {
         return synced;
     }
 
-    /** What is durable and not deleted, behind the first so many records. */
+    /** The durable records that are not deleted, skipping the first {@code after} records. */
     public List<StoreRecord> durable(int after) {
         return records.subList(Math.max(0, after - deleted), synced - deleted);
     }
 
-    /** What is durable, as a backup has it. */
+    /** A backup of the durable contents. */
     public record Copy(List<StoreRecord> records, int deleted, NavigableMap<Long, Blocks> snapshots, long saved) {}
 
     public Copy copy() {

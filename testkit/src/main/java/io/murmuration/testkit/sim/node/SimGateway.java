@@ -35,7 +35,7 @@ final class SimGateway extends SimActor implements ClientDriver.Host {
                 group.electionTimeout(),
                 limits.gatewayBytesMax(),
                 limits.machine().sessions().idle(),
-                // A few groups stand for the many busy groups of production, in three seconds out of four.
+                // In three seconds out of four, behave like a production node with many busy groups.
                 () -> node.host().several() && Math.floorMod(node.nanos() / FaultProfile.SECOND, 4) != 0);
         this.core = new Client(settings, random);
         this.driver = new ClientDriver(group.name(), node.name(), core, this);
@@ -70,7 +70,7 @@ final class SimGateway extends SimActor implements ClientDriver.Host {
 
     private List<Effect> submit(Message.Asked asked, long now) {
         SimCall call = asked.call();
-        Request request = new Request(++lastNumber, asked.nanos(), asked.nanos() + call.patience);
+        Request request = new Request(++lastNumber, asked.nanos(), asked.nanos() + call.timeoutNanos);
         calls.put(request.number(), call);
         if (call.order != null) {
             return core.order(request, call.order, now);

@@ -7,15 +7,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all nodes of a simulated group share.
+ * The definition of a simulated group, shared by all its nodes.
  *
- * @param name how it is called; groups of one node have different names
- * @param names the nodes
- * @param founders those that found the group, the first of which draws its id
- * @param machine the user's machine
- * @param codec keeps commands and replies
+ * @param name the group's name, unique on each node
+ * @param names the names of the nodes
+ * @param founders the initial members, the first of which generates the group id
+ * @param machine the user's state machine
+ * @param codec encodes commands and replies
  * @param electionTimeout T
- * @param laws what must be true of every state
+ * @param laws the invariants that every state must satisfy
  */
 public record SimGroup(
         String name,
@@ -25,7 +25,7 @@ public record SimGroup(
         SimCodec codec,
         Duration electionTimeout,
         List<StateInvariant> laws) {
-    /** Where there is one only. */
+    /** The group's name in a run with one group. */
     static final String NAME = "simulated";
 
     public static SimGroup of(
@@ -47,7 +47,9 @@ public record SimGroup(
         return new SimGroup(other, names, founders, machine, codec, electionTimeout, laws);
     }
 
-    /** The same nodes, of which only the first so many found the group; the others may be added later. */
+    /**
+     * Returns a copy in which only the first {@code count} nodes are initial members. The others may be added later.
+     */
     public SimGroup foundedBy(int count) {
         return new SimGroup(name, names, names.subList(0, count), machine, codec, electionTimeout, laws);
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 final class SimHeartbeats implements HeartbeatsDriver.Host {
     private final SimHost host;
 
-    /** Every event belongs to a replica, so the first one stands for the whole node. */
+    /** Every event needs a replica, so the first one represents the whole node. */
     private final SimNode first;
 
     private final HeartbeatsDriver driver;
@@ -66,9 +66,9 @@ final class SimHeartbeats implements HeartbeatsDriver.Host {
 
     @Override
     public void toElection(String group, ElectionMessage message) {
-        long life = elections.getOrDefault(group, Event.ANY_LIFE);
+        long instance = elections.getOrDefault(group, Event.ANY_LIFE);
         for (SimNode node : host.nodes()) {
-            if (node.group().name().equals(group) && node.lifeOf(ActorKind.ELECTION) == life) {
+            if (node.group().name().equals(group) && node.lifeOf(ActorKind.ELECTION) == instance) {
                 node.post(ActorKind.HEARTBEATS, ActorKind.ELECTION, message);
             }
         }

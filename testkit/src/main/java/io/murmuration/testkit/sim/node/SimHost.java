@@ -7,15 +7,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One machine: a process that lives and dies with all replicas in it, one after the other of as many groups; clocks
- * that all of them read; and one disk below all of their journals. Mutable. One sync serves what all groups have
- * written, and what a crash keeps of the rest is what was written first, by whomever.
+ * Simulates a machine: one process, its clocks and one disk, shared by the replicas of all its groups. One fsync covers
+ * the writes of all groups, and a crash keeps the oldest unsynced records, whichever group wrote them. Not thread-safe.
  */
 public final class SimHost {
     private final int number;
     private final SimClock clock;
     private final List<SimNode> nodes = new ArrayList<>();
-    /** Where there are several groups: by whom each record was written that is not synced yet, the oldest first. */
+    /** With several groups: the writer of each unsynced record, oldest first. */
     private final List<SimNode> unsynced = new ArrayList<>();
 
     private @Nullable SimHeartbeats heartbeats;
@@ -26,20 +25,20 @@ public final class SimHost {
 
     public SimHost(int number, SimRandom random) {
         this.number = number;
-        // A monotonic clock may start anywhere, also just before its number wraps.
+        // A monotonic clock may start at any value, even just before it overflows.
         long shown = random.between(-1_000_000_000_000L, 1_000_000_000_000L);
         this.clock =
                 new SimClock(random.chance(0.25) ? Long.MAX_VALUE - random.around(5 * FaultProfile.SECOND) : shown);
     }
 
-    /** One more group has a replica here. */
+    /** Adds the replica of another group. */
     public void add(SimNode node) {
         nodes.add(node);
     }
 
     // ---- the process
 
-    /** The process starts, and all groups in it. */
+    /** Starts the process and all its groups. */
     public void start() {
         up = true;
         process++;
@@ -50,9 +49,9 @@ public final class SimHost {
     }
 
     /**
-     * The process dies, and all groups with it.
+     * Crashes the process and all its groups.
      *
-     * @param kept how many of the records that were not synced are there afterwards
+     * @param kept how many unsynced records survive
      */
     public void crash(int kept) {
         up = false;
@@ -77,36 +76,36 @@ public final class SimHost {
         return nodes.size() > 1;
     }
 
-    /** The heartbeats of all groups travel together; those of a single one by themselves. */
+    /** The heartbeat batcher, which exists only with several groups. */
     SimHeartbeats heartbeats() {
-        return Objects.requireNonNull(heartbeats, "Of several groups only the heartbeats travel together.");
+        return Objects.requireNonNull(heartbeats, "Heartbeats are batched only on a running node with several groups.");
     }
 
     /**
-     * One replica stops, for whatever reason of its own.
+     * Stops one replica.
      *
-     * @throws Violation if that stops another one too
+     * @throws Violation if that also stops another replica
      */
     void stopAlone(SimNode node, Runnable stop) {
-        long before = livesBeside(node);
+        long before = otherInstances(node);
         stop.run();
-        if (livesBeside(node) != before) {
+        if (otherInstances(node) != before) {
             throw Invariant.NEIGHBOURS_LIVE.violatedBy(
-                    "A replica of " + node.label() + " stops, and others of that node stop with it.");
+                    "Stopping replica " + node.label() + " also stopped other replicas on its node.");
         }
     }
 
-    private long livesBeside(SimNode node) {
-        long lives = 0;
+    private long otherInstances(SimNode node) {
+        long instances = 0;
         for (SimNode other : nodes) {
-            lives += other == node ? 0 : other.lifeOf(ActorKind.STORE) + other.lifeOf(ActorKind.GATEWAY);
+            instances += other == node ? 0 : other.lifeOf(ActorKind.STORE) + other.lifeOf(ActorKind.GATEWAY);
         }
-        return lives;
+        return instances;
     }
 
     // ---- the disk
 
-    /** A replica's journal has taken records. */
+    /** A replica has written records to its journal. */
     void written(SimNode node, int records) {
         for (int record = 0; several() && record < records; record++) {
             unsynced.add(node);
@@ -114,7 +113,7 @@ public final class SimHost {
         sync();
     }
 
-    /** A sync covers what was written before it, by all; there is one at a time. */
+    /** Starts an fsync of all groups' writes, unless one is in flight. */
     private void sync() {
         if (nodes.stream().anyMatch(node -> node.disk().syncing())) {
             return;
@@ -129,7 +128,7 @@ public final class SimHost {
         }
     }
 
-    /** The sync that was under way has succeeded. */
+    /** Completes the fsync in flight. */
     public void synced() {
         unsynced.subList(0, syncing).clear();
         for (SimNode node : nodes) {
@@ -141,7 +140,7 @@ public final class SimHost {
         nodes.forEach(SimNode::stoppedIfIdle);
     }
 
-    /** All that is on the disk is lost, of all groups. */
+    /** Erases the disk, for all groups. */
     public void wipe() {
         for (SimNode node : nodes) {
             node.disk().wipe();
@@ -158,7 +157,7 @@ public final class SimHost {
         return sum;
     }
 
-    /** This life of a group's Election hears from now on what comes for all groups together. */
+    /** Registers the current instance of a group's Election for batched heartbeats. */
     void registers(SimNode node) {
         if (several()) {
             String group = node.group().name();
@@ -169,7 +168,7 @@ public final class SimHost {
         }
     }
 
-    // ---- what is seen from outside
+    // ---- accessors
 
     int number() {
         return number;
@@ -179,7 +178,7 @@ public final class SimHost {
         return clock;
     }
 
-    /** T of what all groups share, in nanoseconds; some groups have a longer one. */
+    /** The node-wide election timeout T, in nanoseconds. Some groups use a longer one. */
     public long timeout() {
         return nodes.get(0).group().electionTimeout().toNanos();
     }
@@ -188,12 +187,12 @@ public final class SimHost {
         return up;
     }
 
-    /** Which process it is, counted from the beginning of the world. */
+    /** How many times the process has started in this run. */
     public long process() {
         return process;
     }
 
-    /** The replicas here, one of each group. */
+    /** The replicas on this host, one per group. */
     public List<SimNode> nodes() {
         return nodes;
     }

@@ -21,9 +21,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group on one node: its journal and snapshots, which stay, and while the process of its {@link SimHost} lives a
- * Gateway and a {@link SimReplica}. Mutable. It does what GroupActor does in production, and decides nothing that the
- * cores decide.
+ * Simulates one group on one node. Its journal and snapshots survive crashes. Its Gateway and {@link SimReplica} exist
+ * only while the process of its {@link SimHost} runs. It plays the role of the production GroupActor and leaves all
+ * protocol decisions to the cores. Not thread-safe.
  */
 public final class SimNode {
     private final SimHost host;
@@ -37,10 +37,10 @@ public final class SimNode {
     private final SimTimers timers = new SimTimers();
     private boolean lost;
     private @Nullable Peer self;
-    /** The life of the Gateway, which outlives its replicas. */
-    private long tenure;
+    /** The instance number of the Gateway, which outlives replica restarts. */
+    private long gatewayInstance;
 
-    private long life;
+    private long replicaInstance;
     private boolean stopping;
     /** Whether the group is stopped on this node until it is started again. */
     private boolean closed;
@@ -63,7 +63,7 @@ public final class SimNode {
      */
     public record Startup(List<String> founders, boolean mayFound, String keptHistory) {}
 
-    /** @param place which of the groups of its node it is */
+    /** @param place the index of this group on its node */
     public SimNode(SimHost host, int place, Environment environment, SimGroup group, SimRandom random) {
         this.host = host;
         this.place = place;
@@ -73,7 +73,7 @@ public final class SimNode {
         this.startup = new Startup(group.founders(), true, "");
     }
 
-    /** The only group of a machine of its own. */
+    /** Creates a node on a new host that runs only this group. */
     public static SimNode alone(int number, Environment environment, SimGroup group, SimRandom random) {
         SimHost host = new SimHost(number, random);
         SimNode node = new SimNode(host, 0, environment, group, random);
@@ -81,9 +81,9 @@ public final class SimNode {
         return node;
     }
 
-    // ---- the life of the group on this node
+    // ---- lifecycle
 
-    /** The group starts in its process: a new Gateway, and a replica that reads its journal. */
+    /** Starts the group in a new process: creates a Gateway and begins journal recovery. */
     void open() {
         stopping = false;
         closed = false;
@@ -92,9 +92,9 @@ public final class SimNode {
     }
 
     /**
-     * The process has died: nothing of what its actors knew is left. Callers that waited in it know nothing either.
+     * Discards all in-memory state after a crash. Pending calls end with an unknown outcome.
      *
-     * @param kept how many of the records that were not synced are there afterwards
+     * @param kept how many unsynced records survive
      */
     void died(int kept) {
         SimGateway ended = gateway;
@@ -109,20 +109,23 @@ public final class SimNode {
     }
 
     /**
-     * The process is stopped in order: its replica hands leadership over first, if it leads, as Farewell has it do.
+     * Starts a graceful shutdown, as GracefulShutdown does in production. A leader transfers leadership first.
      *
-     * @return false if no replica runs that could lead
+     * @return false if no replica is running that could be the leader
      */
     public boolean retire() {
         return replica != null && replica.leave();
     }
 
-    /** Whether its process is being stopped in order. */
+    /** Whether the process is shutting down gracefully. */
     public boolean leaving() {
         return replica != null && replica.leaving();
     }
 
-    /** One actor has failed: all of the replica stop, and it starts anew from its journal, in the same process. */
+    /**
+     * Stops all actors of the replica, as after an actor failure. It then restarts from its journal in the same
+     * process.
+     */
     public void stopReplica(String why) {
         host.stopAlone(this, () -> {
             forget();
@@ -135,14 +138,14 @@ public final class SimNode {
         });
     }
 
-    /** The replica restarts as a halted one. */
+    /** Restarts the replica in the halted state. */
     public void halt(Halt halt) {
         environment.observer().halts(this, halt);
         pendingHalt = halt;
         stopReplica("This replica halts.");
     }
 
-    /** The replica restarts to write its tombstone. */
+    /** Restarts the replica so that it writes its tombstone. */
     void erase(long index) {
         environment.observer().deleted(this);
         deletedAt = index;
@@ -185,14 +188,17 @@ public final class SimNode {
         return replica != null && replica.erased();
     }
 
-    /** The group is stopped on this node, as Murmuration#stop ends if nobody takes over; its neighbours go on. */
+    /**
+     * Stops this group on this node, like {@code Murmuration.stop} without a leadership transfer. Other groups keep
+     * running.
+     */
     public void stopGroup() {
         running(gateway).receive(new GatewayMessage.Close("The group is being stopped on this node.", false));
         closed = true;
         stopReplica("This group is being stopped on this node.");
     }
 
-    /** It is started again, in the same process. */
+    /** Restarts a stopped group in the same process. */
     public void startGroup() {
         if (closed && up()) {
             closed = false;
@@ -213,7 +219,7 @@ public final class SimNode {
     }
 
     private void forget() {
-        life++;
+        replicaInstance++;
         for (ActorKind actor : ActorKind.values()) {
             if (!actor.outlivesReplica() || actor == ActorKind.GROUP || !up()) {
                 timers.forget(actor);
@@ -226,14 +232,14 @@ public final class SimNode {
         environment.observer().ended(this);
     }
 
-    /** Reads the journal. */
+    /** Begins journal recovery. */
     public void begin() {
         if (gateway == null || gateway.closed()) {
-            tenure++;
+            gatewayInstance++;
             timers.forget(ActorKind.GATEWAY);
             gateway = new SimGateway(this, random.split());
         }
-        life++;
+        replicaInstance++;
         post(
                 ActorKind.GROUP,
                 ActorKind.GATEWAY,
@@ -241,7 +247,7 @@ public final class SimNode {
         environment.recover(this);
     }
 
-    /** The journal has been read to its end. A damaged one is refused: the replica never starts, and says so. */
+    /** Completes journal recovery and starts the replica. If the journal is corrupt, marks the node as lost instead. */
     public void recovered() {
         if (disk.damaged()) {
             lost = true;
@@ -258,9 +264,9 @@ public final class SimNode {
         started.start();
     }
 
-    // ---- what comes
+    // ---- incoming messages
 
-    /** An actor of this node is told something. */
+    /** Delivers a message to an actor of this node. */
     public void receive(ActorKind to, Object message) {
         if (to == ActorKind.GATEWAY) {
             running(gateway).receive(message);
@@ -287,7 +293,7 @@ public final class SimNode {
         }
     }
 
-    /** Whether there is an actor to be told: other nodes reach Election and Log through doors, which drop. */
+    /** Whether the actor is running. As in production, messages to an actor that is not running are dropped. */
     public boolean hears(ActorKind to) {
         return switch (to) {
             case GATEWAY, CALLER, HEARTBEATS -> up();
@@ -300,7 +306,7 @@ public final class SimNode {
         return Objects.requireNonNull(actor, "Messages are delivered only to running actors.");
     }
 
-    /** A timer has rung. */
+    /** Fires an actor's timer. */
     public void wake(ActorKind actor) {
         timers.forget(actor);
         Object wake = switch (actor) {
@@ -315,14 +321,14 @@ public final class SimNode {
         receive(actor, wake);
     }
 
-    // ---- what the shells need
+    // ---- services for the simulated actors
 
     void arm(ActorKind actor, long at) {
         timers.arm(actor, at);
         environment.wake(this, actor, at);
     }
 
-    /** Whether this timer is still the one that is meant. */
+    /** Whether this timer is still set and has not been replaced. */
     public boolean armed(ActorKind actor, long at) {
         return timers.armed(actor, at);
     }
@@ -341,13 +347,12 @@ public final class SimNode {
         }
     }
 
-    // ---- what is seen from outside
+    // ---- accessors
 
     SimStore store() {
         return store;
     }
 
-    /** The machine, and all else that runs on it. */
     public SimHost host() {
         return host;
     }
@@ -356,17 +361,17 @@ public final class SimNode {
         return group;
     }
 
-    /** Which of the groups on its node it is. */
+    /** The index of this group on its node. */
     public int place() {
         return place;
     }
 
-    /** Which node. */
+    /** The index of the node. */
     public int number() {
         return host.number();
     }
 
-    /** Its place among all replicas of the world. */
+    /** The index of this replica among all replicas of the run. */
     public int slot() {
         return place * group.names().size() + number();
     }
@@ -375,12 +380,12 @@ public final class SimNode {
         return group.names().get(number());
     }
 
-    /** The node, and the group where there are several. */
+    /** The node's name, followed by the group's name if there are several groups. */
     public String label() {
         return host.several() ? name() + "." + group.name() : name();
     }
 
-    /** This node in this life of its disk; null before it has been read. */
+    /** The node's name and incarnation, or null until the journal is recovered. */
     public @Nullable Peer self() {
         return self;
     }
@@ -413,12 +418,12 @@ public final class SimNode {
         return host.up();
     }
 
-    /** Whether the group is stopped on this node, in a process that may run. */
+    /** Whether the group is stopped on this node. The process may still be running. */
     public boolean closed() {
         return closed;
     }
 
-    /** Whether its journal is damaged or gone, so that it cannot take part any more. */
+    /** Whether the journal is corrupt or lost, so that the node can no longer participate. */
     public boolean lost() {
         return lost;
     }
@@ -427,22 +432,22 @@ public final class SimNode {
         lost = true;
     }
 
-    /** The group has let it in, under another incarnation. */
-    void letIn() {
+    /** Records that the node has joined the group, with a new incarnation if it lost its disk. */
+    void admitted() {
         lost = false;
     }
 
-    /** Whether its Gateway takes requests. */
+    /** Whether the Gateway accepts requests. */
     public boolean serves() {
         return gateway != null && !gateway.closed();
     }
 
-    /** The life of an actor: what was told to an earlier one is not heard. */
+    /** The instance number of an actor. Messages addressed to an earlier instance are dropped. */
     public long lifeOf(ActorKind actor) {
         return switch (actor) {
             case CALLER, HEARTBEATS -> host.process();
-            case GROUP, GATEWAY -> tenure;
-            case ELECTION, LOG, MACHINE, STORE, SNAPSHOTS -> life;
+            case GROUP, GATEWAY -> gatewayInstance;
+            case ELECTION, LOG, MACHINE, STORE, SNAPSHOTS -> replicaInstance;
         };
     }
 
@@ -469,13 +474,13 @@ public final class SimNode {
         return actors == null ? null : actors.machine();
     }
 
-    /** Whether its Log leads. */
+    /** Whether the Log is leading. */
     public boolean leads() {
         ReplicatedLog log = log();
         return log != null && log.leading();
     }
 
-    /** Why the founding does not go on, for reports. */
+    /** Why the replica has not joined its group, for reports. */
     public String obstacle() {
         return replica == null ? "the journal is being read" : replica.obstacle();
     }

@@ -18,30 +18,30 @@ import io.murmuration.machine.Meta;
 import io.murmuration.testkit.sim.Violation;
 import java.util.List;
 
-/** Sees all that happens, and throws {@link Violation} when an invariant does not hold. */
+/** Observes every step, and throws {@link Violation} when an invariant fails. */
 public interface SimObserver {
-    /** A node's Election says something. */
+    /** A node's Election sends a message. */
     default void says(SimNode node, String other, ElectionRpc message) {}
 
-    /** A node's Log says something. */
+    /** A node's Log sends a message. */
     default void says(SimNode node, String other, LogRpc message) {}
 
-    /** An actor of a node takes what came from another node for its own group's. */
+    /** An actor accepts a remote message as belonging to its group. */
     default void heard(SimNode node, Wire wire) {}
 
     /** A node's Election changes its role. */
     default void became(SimNode node, Role role, long term) {}
 
-    /** A leader's Election has a part in handing leadership over. */
+    /** A leader's Election takes a step in a leadership transfer. */
     default void handsOver(SimNode node, HandOverStep step) {}
 
     /** A node's Election has won a term. */
     default void won(SimNode node, long term) {}
 
-    /** A node's Log begins to lead, with a log that ended there. */
+    /** A node's Log starts leading. {@code last} is its last entry before that. */
     default void leads(SimNode node, EntryId last) {}
 
-    /** A node's Log hands a record to the Store. */
+    /** A node's Log sends a record to the Store. */
     default void writes(SimNode node, StoreRecord record) {}
 
     /** A node's Machine takes a snapshot. */
@@ -50,49 +50,49 @@ public interface SimObserver {
     /** A node's disk has made records durable. */
     default void durable(SimNode node, List<StoreRecord> records) {}
 
-    /** These members are in force in a node's Log from now on. */
+    /** The current configuration of a node's Log changes. */
     default void inForce(SimNode node, Members members) {}
 
-    /** A node has lost all that it had on disk. */
+    /** A node has lost its disk. */
     default void wiped(SimNode node) {}
 
     /** A node's journal was read. */
     default void recovered(SimNode node, Recovered recovered) {}
 
-    /** A node's Log knows these entries to be committed. */
+    /** A node's Log learns that these entries are committed. */
     default void committed(SimNode node, List<Entry> entries) {}
 
     /** A node's Machine folds a command. */
     default void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {}
 
-    /** A caller has its answer. */
+    /** A call has completed or failed. */
     default void ended(SimCall call) {}
 
-    /** A read is carried out. */
+    /** A node serves a read. */
     default void read(SimNode node, SimCall call, Object state, long applied) {}
 
-    /** A node's Election dozes and relies on these nodes; on none if it is awake. */
+    /** A node's Election becomes quiescent and relies on these nodes. An empty list means that it is awake. */
     default void dozes(SimNode node, List<String> nodes) {}
 
-    /** A node's Election is told that another one is not there. */
+    /** A node's Election is notified that another node is silent. */
     default void silent(SimNode node) {}
 
-    /** A replica has ended. */
+    /** A replica has stopped. */
     default void ended(SimNode node) {}
 
-    /** A step is over. */
+    /** A step has ended. */
     default void stepped(SimNode node) {}
 
-    /** A replica is about to halt. Nothing justifies that unless an operator has made a mistake. */
+    /** A replica is about to halt. Only an operator's mistake justifies that. */
     default void halts(SimNode node, Halt halt) {
         throw halt instanceof Halt.Fork fork
                 ? new Violation("CORE", fork.evidence())
-                : Invariant.NO_FALSE_ALARM.violatedBy(node.name() + " halts: " + halt);
+                : Invariant.NO_FALSE_ALARM.violatedBy(node.name() + " halted: " + halt);
     }
 
     /** A replica is about to be erased. */
     default void deleted(SimNode node) {
-        throw Invariant.NO_FALSE_ALARM.violatedBy(node.name() + " is erased, but nobody has deleted its group.");
+        throw Invariant.NO_FALSE_ALARM.violatedBy(node.name() + " was erased, but its group was not deleted.");
     }
 
     /** Whether replicas may have applied different entries. */

@@ -5,8 +5,8 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * Random numbers that a seed decides, the same on every JDK: SplitMix64 (Steele, Lea and Flood 2014). What is derived
- * from it is computed here too, since the JDK does not promise how it does that. Mutable, for one thread.
+ * A seeded SplitMix64 generator (Steele, Lea and Flood 2014) that yields the same numbers on every JDK. It also
+ * implements the derived methods, because the JDK does not specify their algorithms. Not thread-safe.
  */
 public final class SimRandom implements RandomGenerator {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
@@ -17,7 +17,7 @@ public final class SimRandom implements RandomGenerator {
         this.state = mix(seed + GOLDEN);
     }
 
-    /** A generator of its own: what is drawn from one does not move the other. */
+    /** Returns an independent generator: drawing from one does not affect the other. */
     public SimRandom split() {
         return new SimRandom(nextLong());
     }
@@ -43,7 +43,7 @@ public final class SimRandom implements RandomGenerator {
         return (int) nextLong(origin, bound);
     }
 
-    /** The remainder of 63 bits: the bias is below one in 2^30 for the bounds used here. */
+    /** Reduces 63 bits modulo the bound. The bias is below one in 2^30 for the bounds used here. */
     @Override
     public long nextLong(long bound) {
         if (bound <= 0) {
@@ -71,12 +71,12 @@ public final class SimRandom implements RandomGenerator {
         return probability > 0 && nextDouble() < probability;
     }
 
-    /** From one to the other, both included. */
+    /** Both bounds are inclusive. */
     public long between(long least, long most) {
         return least + nextLong(most - least + 1);
     }
 
-    /** A waiting time with this mean, never more than ten times of it. */
+    /** An exponentially distributed delay with this mean, capped at ten times the mean. */
     public long around(long mean) {
         return Math.min(10 * mean, (long) (-StrictMath.log(1 - nextDouble()) * mean));
     }

@@ -27,8 +27,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a replica, from its recovered journal until it stops (F5). It runs the production {@link GroupDriver}, and
- * stands in for the group actor's supervision. Not thread-safe.
+ * One instance of a replica, from journal recovery until it stops (fence rule F5). It runs the production
+ * {@link GroupDriver} and replaces the group actor's supervision. Not thread-safe.
  */
 final class SimReplica extends SimActor implements GroupDriver.Host {
     private static final UUID UNUSED = new UUID(0, 0);
@@ -156,7 +156,7 @@ final class SimReplica extends SimActor implements GroupDriver.Host {
     public void startActors() {
         ReplicaId id = Objects.requireNonNull(replica);
         actors = new SimReplicaActors(node, id, Objects.requireNonNull(point), newest, random.split());
-        node.letIn();
+        node.admitted();
         node.environment().observer().inForce(node, actors.log().members().inForce());
         node.host().registers(node);
         post(ActorKind.GATEWAY, new Message.ReplicaUp(id.id()));

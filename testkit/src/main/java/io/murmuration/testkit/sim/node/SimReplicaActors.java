@@ -50,7 +50,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
 
     private final Set<ActorKind> started = EnumSet.noneOf(ActorKind.class);
 
-    /** The end of the log when it was told to lead, until the observer knows that it does. */
+    /** The last entry when the Log was asked to lead. Null once that is reported to the observer. */
     private @Nullable EntryId leadsFrom;
 
     /** {@code newest} is the snapshot that the replica starts from, if any. */

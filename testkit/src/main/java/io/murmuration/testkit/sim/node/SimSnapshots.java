@@ -39,12 +39,12 @@ final class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
         }
     }
 
-    /** The work completes if the process lives. Its result is delivered if this replica does too. */
+    /** The work completes unless the process dies. Its result is delivered only to this instance of the replica. */
     private void inBackground(String what, Supplier<Message> work) {
-        long life = node.lifeOf(ActorKind.SNAPSHOTS);
+        long instance = node.lifeOf(ActorKind.SNAPSHOTS);
         node.environment().aside(node, what, () -> {
             Message done = work.get();
-            if (node.lifeOf(ActorKind.SNAPSHOTS) == life && node.hears(ActorKind.SNAPSHOTS)) {
+            if (node.lifeOf(ActorKind.SNAPSHOTS) == instance && node.hears(ActorKind.SNAPSHOTS)) {
                 post(ActorKind.SNAPSHOTS, done);
             }
         });
@@ -73,7 +73,7 @@ final class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
     private void requireUnchanged(long index) {
         Machine<?> machine = node.machine();
         if (machine != null && machine.isPaused() && machine.applied().index() != index) {
-            throw Invariant.STILL_STATE.violatedBy(node.name() + " has applied " + machine.applied()
+            throw Invariant.STILL_STATE.violatedBy(node.name() + " applied " + machine.applied()
                     + " before its snapshot at " + index + " was encoded.");
         }
     }

@@ -2,7 +2,7 @@ package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.StoreMessage;
 
-/** Writes for one replica: what StoreActor is in production, above a {@link SimDisk} that stays. */
+/** Writes one replica's records to its {@link SimDisk}, as StoreActor does in production. */
 final class SimStore {
     private final SimNode node;
     private final SimDisk disk;
@@ -14,7 +14,7 @@ final class SimStore {
 
     void write(StoreMessage.Write write) {
         if (disk.full() && node.random().nextBoolean()) {
-            // What the embedded journal does: it trusts itself no more, and its process ends.
+            // Like the embedded journal, which ends the process after a failed write.
             throw new Environment.Crash();
         } else if (disk.full()) {
             node.stopReplica("The disk is full.");
@@ -24,13 +24,13 @@ final class SimStore {
         }
     }
 
-    /** What was written before the sync that was under way is durable. */
+    /** Completes the fsync in flight and acknowledges the writes that it covered. */
     void synced() {
         int before = disk.durable();
         var done = disk.synced();
         node.environment().observer().durable(node, disk.durable(before));
         if (node.environment().deletes(node)) {
-            disk.deleteNeedless();
+            disk.deleteObsolete();
         }
         for (SimDisk.Waiting write : done) {
             if (write.life() == node.lifeOf(ActorKind.STORE)) {

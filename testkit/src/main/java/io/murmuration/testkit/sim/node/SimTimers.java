@@ -2,11 +2,11 @@ package io.murmuration.testkit.sim.node;
 
 import java.util.Arrays;
 
-/** The one timer of each actor of a replica. Not thread-safe. */
+/** Holds one timer for each actor of a replica. Not thread-safe. */
 final class SimTimers {
     private final long[] armedAt = new long[ActorKind.COUNT];
 
-    /** No timer is set. */
+    /** Cancels all timers. */
     void forget() {
         Arrays.fill(armedAt, Long.MAX_VALUE);
     }
@@ -20,7 +20,7 @@ final class SimTimers {
         armedAt[actor.slot()] = at;
     }
 
-    /** Whether this timer is still the one that is meant: another may have replaced it. */
+    /** Whether this timer is still set and has not been replaced. */
     boolean armed(ActorKind actor, long at) {
         return armedAt[actor.slot()] == at;
     }

@@ -3,86 +3,89 @@ package io.murmuration.testkit.sim.node;
 import java.util.Arrays;
 
 /**
- * Which actors of which nodes take nothing from their mailboxes, and which disks end no sync ({@link ActorKind#STORE}).
- * Mutable. What stands still ends by itself, or with the life of the actor; a disk's with the process.
+ * Tracks stalled actors, which process no messages, and stalled disks ({@link ActorKind#STORE}), which complete no
+ * fsync. A stall ends at its deadline or when the actor restarts. A disk stall ends at its deadline or with the
+ * process. Not thread-safe.
  */
 public final class StalledActors {
-    /** Until its process is started anew; far enough, and far from where numbers wrap. */
+    /** The deadline of a stall that lasts until a restart. It is far in the future but safe from overflow. */
     public static final long FOR_EVER = Long.MAX_VALUE / 4;
 
     private static final long NEVER = -1;
 
-    private final long glimpse;
+    private final long briefNanos;
     private final long[] until;
     private final long[] since;
-    /** Since when it has moved for moments only. */
+    /** When the stall began, ignoring brief periods of progress. */
     private final long[] apparent;
 
-    private final long[] life;
+    private final long[] instances;
 
-    /** @param glimpse who asks now and then may miss that something has moved for so long, in nanoseconds */
-    public StalledActors(int replicas, long glimpse) {
-        this.glimpse = glimpse;
+    /** @param briefNanos progress that lasts less than this may be missed by a periodic health probe */
+    public StalledActors(int replicas, long briefNanos) {
+        this.briefNanos = briefNanos;
         apparent = new long[replicas * ActorKind.COUNT];
         until = new long[replicas * ActorKind.COUNT];
         since = new long[replicas * ActorKind.COUNT];
-        life = new long[replicas * ActorKind.COUNT];
+        instances = new long[replicas * ActorKind.COUNT];
         Arrays.fill(until, NEVER);
     }
 
-    /** All groups of a machine have one disk. */
+    /** All groups of a host share one disk. */
     private static int slot(SimNode node, ActorKind actor) {
         return (actor == ActorKind.STORE ? node.number() : node.slot()) * ActorKind.COUNT + actor.slot();
     }
 
-    /** A disk stands still for whoever uses it: a replica that starts anew in its process finds it so. */
+    /** A disk stall belongs to the process, so it outlasts a replica restart. */
     private static long lifeOf(SimNode node, ActorKind actor) {
         return node.lifeOf(actor == ActorKind.STORE ? ActorKind.CALLER : actor);
     }
 
     public void begin(SimNode node, ActorKind actor, long now, long end) {
         int at = slot(node, actor);
-        boolean already = stands(node, actor, now);
-        boolean moved = life[at] != lifeOf(node, actor) || now - until[at] >= glimpse;
+        boolean already = isStalled(node, actor, now);
+        boolean moved = instances[at] != lifeOf(node, actor) || now - until[at] >= briefNanos;
         apparent[at] = already || !moved ? apparent[at] : now;
         since[at] = already ? since[at] : now;
         until[at] = already ? Math.max(until[at], end) : end;
-        life[at] = lifeOf(node, actor);
+        instances[at] = lifeOf(node, actor);
     }
 
-    boolean stands(SimNode node, ActorKind actor, long now) {
+    boolean isStalled(SimNode node, ActorKind actor, long now) {
         int at = slot(node, actor);
-        return until[at] > now && node.up() && life[at] == lifeOf(node, actor);
+        return until[at] > now && node.up() && instances[at] == lifeOf(node, actor);
     }
 
-    /** Whether a message to this life of an actor, or to any, waits in its mailbox. */
-    public boolean holds(SimNode node, ActorKind to, long meant, long now) {
-        return to != ActorKind.STORE && stands(node, to, now) && (meant == Event.ANY_LIFE || meant == node.lifeOf(to));
+    /** Whether a message for instance {@code instance} of the actor, or for any instance, is held in its mailbox. */
+    public boolean holds(SimNode node, ActorKind to, long instance, long now) {
+        return to != ActorKind.STORE
+                && isStalled(node, to, now)
+                && (instance == Event.ANY_LIFE || instance == node.lifeOf(to));
     }
 
-    /** Whether any of a node stands still. */
+    /** Whether the node's disk, Log or Machine is stalled. */
     public boolean any(SimNode node, long now) {
-        return stands(node, ActorKind.STORE, now)
-                || stands(node, ActorKind.LOG, now)
-                || stands(node, ActorKind.MACHINE, now);
+        return isStalled(node, ActorKind.STORE, now)
+                || isStalled(node, ActorKind.LOG, now)
+                || isStalled(node, ActorKind.MACHINE, now);
     }
 
-    /** How long it stands still yet. */
+    /** The remaining duration of the stall. */
     public long rest(SimNode node, ActorKind actor, long now) {
-        return stands(node, actor, now) ? until[slot(node, actor)] - now : 0;
+        return isStalled(node, actor, now) ? until[slot(node, actor)] - now : 0;
     }
 
-    /** How long it has stood still. */
+    /** The duration of the stall so far. */
     public long span(SimNode node, ActorKind actor, long now) {
-        return stands(node, actor, now) ? now - since[slot(node, actor)] : 0;
+        return isStalled(node, actor, now) ? now - since[slot(node, actor)] : 0;
     }
 
-    /** How long it seems to have stood still. */
+    /** The duration of the stall as a periodic health probe may see it, ignoring brief periods of progress. */
     public long apparent(SimNode node, ActorKind actor, long now) {
-        return stands(node, actor, now) ? now - apparent[slot(node, actor)] : 0;
+        return isStalled(node, actor, now) ? now - apparent[slot(node, actor)] : 0;
     }
 
-    /** Whether something of the node stands still until somebody starts its process anew. */
+    /** Whether a component of the node is stalled until its process restarts. */
     public boolean forEver(SimNode node, long now) {
         return Math.max(
                         rest(node, ActorKind.STORE, now),
@@ -90,7 +93,7 @@ public final class StalledActors {
                 > FOR_EVER / 2;
     }
 
-    /** When the last of those that end by themselves does. */
+    /** The latest deadline of the stalls that end without a restart. */
     public long last() {
         return Arrays.stream(until).filter(end -> end < FOR_EVER).max().orElse(0);
     }

@@ -3,9 +3,9 @@ package io.murmuration.testkit.sim.node;
 import java.util.function.Predicate;
 
 /**
- * What a user says must be true of every state.
+ * A user-defined invariant that every state must satisfy.
  *
- * @param what in words
- * @param holds whether it is
+ * @param what its description
+ * @param holds tests a state
  */
 public record StateInvariant(String what, Predicate<Object> holds) {}

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last events, kept as they are and put into words only when somebody reads them; and a digest of all of them, by
- * which two runs are compared. Mutable.
+ * Keeps the last events of a run, and formats them only on demand. Also computes a digest of all events, for comparing
+ * two runs. Not thread-safe.
  */
 public final class Trace {
     /** How many events a violation shows. */
@@ -20,7 +20,7 @@ public final class Trace {
     private long count;
     private long digest = 17;
 
-    /** @param listener is given each event in words, or null if nobody wants them all */
+    /** @param listener receives every event as a line of text, or null if no full trace is needed */
     public Trace(@Nullable Consumer<String> listener) {
         this.listener = listener;
     }
@@ -41,7 +41,7 @@ public final class Trace {
     private void add(Line line) {
         ring[(int) (count++ % KEPT)] = line;
         if (listener != null) {
-            listener.accept(words(line));
+            listener.accept(format(line));
         }
     }
 
@@ -50,24 +50,24 @@ public final class Trace {
     }
 
     public static String heading() {
-        return words("step", "time", "node", "actor", "from", "event");
+        return format("step", "time", "node", "actor", "from", "event");
     }
 
-    /** The last events, the oldest first. */
+    /** The last events, oldest first. */
     public List<String> last() {
         List<String> lines = new ArrayList<>();
         for (long i = Math.max(0, count - KEPT); i < count; i++) {
-            lines.add(words(ring[(int) (i % KEPT)]));
+            lines.add(format(ring[(int) (i % KEPT)]));
         }
         return lines;
     }
 
-    private static String words(Line line) {
+    private static String format(Line line) {
         String step = Long.toString(line.step());
         String time = EventFormatter.seconds(line.at());
         Event event = line.event();
         if (event == null) {
-            return words(step, time, "", "", "", line.what());
+            return format(step, time, "", "", "", line.what());
         }
         String node = event.node() == null
                 ? ""
@@ -76,11 +76,11 @@ public final class Trace {
                         : event.node().label();
         String actor = event.to() == null ? "" : event.to().word();
         String from = event.from() == null ? "" : event.from();
-        return words(step, time, node, actor, from, EventFormatter.of(event.message()));
+        return format(step, time, node, actor, from, EventFormatter.of(event.message()));
     }
 
-    /** Spelled out, since String.format costs more than all the rest of a step. */
-    private static String words(String step, String time, String node, String actor, String from, String what) {
+    /** Avoids String.format, which costs more than the rest of a step. */
+    private static String format(String step, String time, String node, String actor, String from, String what) {
         StringBuilder line = new StringBuilder(120);
         line.append(" ".repeat(Math.max(0, 8 - step.length()))).append(step).append("  ");
         line.append(" ".repeat(Math.max(0, 11 - time.length()))).append(time).append("  ");
