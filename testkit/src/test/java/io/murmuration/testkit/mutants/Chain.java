@@ -9,16 +9,16 @@ import java.time.Instant;
 import java.util.random.RandomGenerator;
 
 /**
- * A machine whose state tells every history from every other one: all that was ever added, in its order, as one number.
- * Its fold looks at the time of the log too, which must never fall or leap.
+ * A state machine whose state is an order-sensitive hash of all added values, so that different histories give
+ * different states. Its fold also checks that log time never decreases or jumps.
  */
 final class Chain {
     private static final Duration STEP_MAX = Duration.ofSeconds(10);
 
-    /** Adds, and replies what the chain is then. */
+    /** Adds a value and replies with the new hash. */
     record Add(long value) implements Command<Long> {}
 
-    /** What was folded last: the chain, the index, and the times. */
+    /** The hash, with the index and log time of the last command. */
     record State(long sum, long index, Instant time, Duration elapsed) {}
 
     private Chain() {}

@@ -2,46 +2,43 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** What would make of the hint that a process is gone more than a hint, or nothing. */
+/** Bugs that ignore the hint that a process is down, or trust it too much. */
 final class DepartureMutants {
     private static final String ROLES = "core/election/RoleTransitions.java";
-    private static final String FOLLOWING = "core/election/LeaderTracker.java";
+    private static final String LEADER_TRACKER = "core/election/LeaderTracker.java";
     private static final String LIVENESS = "core/election/Liveness.java";
-    private static final String HINT = "a process is gone";
+    private static final String HINT = "process-down hints";
     private static final String TESTS = "io.murmuration.core.election.";
 
     private DepartureMutants() {}
 
     static List<Mutant> gone() {
         return List.of(
-                Mutant.of("a hint is obeyed with leases", HINT + ", thesis 6.4.1", "a lease outlives its leader")
+                Mutant.of("hint obeyed with leases enabled", "thesis 6.4.1", "a lease outlives its leader")
                         .patch(
                                 ROLES,
                                 "if (leadership != null || state.settings.leases()) {",
                                 "if (leadership != null) {")
-                        .caughtByUnitTest(TESTS + "DepartureTest#withLeasesItIsOfNoEffect"),
-                Mutant.of("a hint lifts no stickiness", HINT, "who asks at once is refused until T has passed")
-                        .patch(FOLLOWING, "everHeard && !leaderDown.known()", "everHeard")
-                        .caughtByUnitTest(TESTS + "DepartureTest#leaderThatWasHeardMakesNobodyRefuseAnyMore"),
+                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#withLeasesItIsOfNoEffect"),
                 Mutant.of(
-                                "a hint outlives a heartbeat",
+                                "hint does not lift leader stickiness",
                                 HINT,
-                                "a leader that lives is deposed by hints that were false")
-                        .patch(FOLLOWING, "leaderDown.forget(); leads(node);", "leads(node);")
-                        .caughtByUnitTest(TESTS + "DepartureTest#leaderThatIsHeardAgainIsFollowedAgain"),
-                Mutant.of("any end of a process is a hint", HINT, "the end of a follower makes another one stand")
-                        .patch(FOLLOWING, "if (!node.equals(heardFrom)) {", "if (heardFrom == null) {")
-                        .caughtByUnitTest(TESTS + "DepartureTest#endOfAnotherFollowersProcessIsOfNoEffect"),
-                Mutant.of("all stand at once", HINT, "those who are left share the votes between them")
+                                "an immediate vote request is refused until T has passed")
+                        .patch(LEADER_TRACKER, "everHeard && !leaderDown.known()", "everHeard")
+                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#leaderThatWasHeardMakesNobodyRefuseAnyMore"),
+                Mutant.of("hint kept after a heartbeat", HINT, "false hints depose a live leader")
+                        .patch(LEADER_TRACKER, "leaderDown.forget(); leads(node);", "leads(node);")
+                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#leaderThatIsHeardAgainIsFollowedAgain"),
+                Mutant.of("any process exit is a hint", HINT, "a follower's exit makes another follower campaign")
+                        .patch(LEADER_TRACKER, "if (!node.equals(heardFrom)) {", "if (heardFrom == null) {")
+                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#endOfAnotherFollowersProcessIsOfNoEffect"),
+                Mutant.of("all followers campaign at once", HINT, "the remaining nodes split the vote")
                         .patch(
                                 "core/election/LeaderDownHint.java",
                                 "turnAt = now + rank * (timeout / TURNS);",
                                 "turnAt = now;")
-                        .caughtByUnitTest(TESTS + "DepartureTest#othersStandOneTurnAfterTheOther"),
-                Mutant.of(
-                                "a closed connection is proof enough",
-                                HINT,
-                                "a process that was started again counts as gone")
+                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#othersStandOneTurnAfterTheOther"),
+                Mutant.of("closed connection treated as a process exit", HINT, "a restarted process counts as down")
                         .patch(
                                 LIVENESS,
                                 "attempt(node, connection, orders); } } return orders; }",
@@ -49,7 +46,10 @@ final class DepartureMutants {
                                         + "attempt(node, connection, orders); } connection.groups.forEach("
                                         + "group -> orders.add(new Gone(group, node))); } return orders; }")
                         .caughtByUnitTest(TESTS + "LivenessTest#processIsGoneIfItsConnectionIsClosedAndAnotherRefused"),
-                Mutant.of("no answer is an answer", HINT, "a machine that is cut off counts as without its process")
+                Mutant.of(
+                                "connection timeout treated as a refusal",
+                                HINT,
+                                "a partitioned node's process counts as down")
                         .patch(
                                 LIVENESS,
                                 "connection.lost = false; tryLater(connection, now); } } /**",

@@ -2,74 +2,98 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** What would let a group sleep on while it should be awake, or believe more than was said. */
+/** Bugs that keep a group quiescent when it should wake, or that infer too much from a node's liveness. */
 final class DozeMutants {
     private static final String VIGIL = "core/election/Vigil.java";
-    private static final String FOLLOWING = "core/election/LeaderTracker.java";
+    private static final String LEADER_TRACKER = "core/election/LeaderTracker.java";
     private static final String LEADERSHIP = "core/election/Leadership.java";
-    private static final String DOZING = "many groups";
+    private static final String QUIESCENCE = "quiescence";
     private static final int GROUPS = 3;
 
     private DozeMutants() {}
 
     static List<Mutant> dozing() {
         return List.of(
-                Mutant.of("follower takes the leader for heard for ever", DOZING, "nobody stands when a leader is lost")
-                        .patch(FOLLOWING, "if (last == null || !last", "if (node != null || last == null || !last")
-                        .patch(FOLLOWING, "= StallDetector.STALL_TIMEOUTS;", "= 1_000_000;")
+                Mutant.of(
+                                "quiescent follower trusts its leader forever",
+                                QUIESCENCE,
+                                "no follower campaigns when the leader is lost")
+                        .patch(LEADER_TRACKER, "if (last == null || !last", "if (node != null || last == null || !last")
+                        .patch(LEADER_TRACKER, "= StallDetector.STALL_TIMEOUTS;", "= 1_000_000;")
                         .amongGroups(GROUPS)
                         .caughtBy("LIVENESS", "WAKES"),
-                Mutant.of("patience has no end", DOZING, "a leader that resigned unheard is waited for")
-                        .patch(FOLLOWING, "= StallDetector.STALL_TIMEOUTS;", "= 1_000_000;")
+                Mutant.of(
+                                "quiescence never times out",
+                                QUIESCENCE,
+                                "a follower waits for a leader that resigned unnoticed")
+                        .patch(LEADER_TRACKER, "= StallDetector.STALL_TIMEOUTS;", "= 1_000_000;")
                         .caughtByUnitTest("io.murmuration.core.election.DozeTest"
                                 + "#aFollowerThatDozesNeitherStandsNorVotesUntilItsPatienceEnds"),
-                Mutant.of("dozing follower is not told of silence", DOZING, "a dead leader is found late")
-                        .patch(FOLLOWING, "if (last == null || !last", "if (node != null || last == null || !last")
+                Mutant.of("quiescent follower ignores a silent node", QUIESCENCE, "a dead leader is detected late")
+                        .patch(LEADER_TRACKER, "if (last == null || !last", "if (node != null || last == null || !last")
                         .amongGroups(GROUPS)
                         .caughtBy("WAKES"),
-                Mutant.of("dozing leader is not told of silence", DOZING, "a leader without a majority is found late")
+                Mutant.of("quiescent leader ignores a silent node", QUIESCENCE, "the loss of a quorum is detected late")
                         .patch(LEADERSHIP, "leaveQuiescence(node, since, now); startRound(now);", "")
                         .amongGroups(GROUPS)
                         .caughtBy("WAKES"),
                 Mutant.of(
-                                "nobody says that a replica has ended",
-                                DOZING,
-                                "its node is heard, and the group is not there")
+                                "replica stop not announced",
+                                QUIESCENCE,
+                                "the node looks alive although its replica has stopped")
                         .patch(VIGIL, "return List.copyOf(nodes);", "return List.of();")
                         .amongGroups(GROUPS)
                         .caughtBy("WAKES"),
-                Mutant.of("the end is told only to whom it relied on", DOZING, "who fell asleep first is not told")
+                Mutant.of(
+                                "replica stop announced only to nodes it relied on",
+                                QUIESCENCE,
+                                "a node that became quiescent first is not notified")
                         .patch(VIGIL, "new TreeSet<>(instances.keySet())", "new TreeSet<>()")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.VigilTest#whoMayRelyOnThisNodeIsToldOfTheEndOfAGroup"),
-                Mutant.of("silence goes unnoticed", DOZING, "a dead node is taken for heard")
+                Mutant.of("silent node not detected", QUIESCENCE, "a dead node counts as alive")
                         .patch(VIGIL, "now - those.heardAt >= 3 * interval()", "now - those.heardAt < 0")
                         .amongGroups(GROUPS)
                         .caughtBy("WAKES"),
-                Mutant.of("another life of a process goes unnoticed", DOZING, "a restarted node is taken for awake")
+                Mutant.of(
+                                "process restart not detected",
+                                QUIESCENCE,
+                                "replicas keep relying on a node that has restarted")
                         .patch(VIGIL, "return before == null || before.equals", "return node != null || before.equals")
                         .caughtByUnitTest("io.murmuration.core.election.VigilTest"
                                 + "#aNodeThatIsHeardIsNotSilentUnlessItWasRestarted"),
-                Mutant.of("a removed member dozes on", DOZING, "it relies on a leader that knows it no more")
+                Mutant.of(
+                                "removed member stays quiescent",
+                                QUIESCENCE,
+                                "it relies on a leader that no longer tracks it")
                         .patch(
                                 LEADERSHIP,
                                 "dozed.stream().filter(peer -> !followers.containsKey(peer)).forEach(this::wake);",
                                 "dozed.size();")
                         .caughtByUnitTest("io.murmuration.core.election.DozeTest#whoIsRemovedWhileItDozesIsToldToWake"),
-                Mutant.of("a dozing group answers reads", "thesis 6.4", "that a node is there confirms a read")
+                Mutant.of(
+                                "quiescent group serves reads",
+                                "thesis 6.4",
+                                "node liveness replaces the confirmation of leadership")
                         .patch(
                                 LEADERSHIP,
                                 "leaveQuiescence(now); quiet = false; if (lease.holds(now)) {",
                                 "if (dozing || lease.holds(now)) {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.DozeTest#aReadWakesTheGroupAndWaitsForARoundOfItsOwn"),
-                Mutant.of("who was told to doze is not woken", DOZING, "it waits for a leader that was still awake")
+                Mutant.of(
+                                "quiescent follower not woken",
+                                QUIESCENCE,
+                                "it keeps waiting for a leader that never became quiescent")
                         .patch(LEADERSHIP, "if (offers) { followers", "if (dozing) { followers")
                         .caughtByUnitTest("io.murmuration.core.election.DozeTest"
                                 + "#whoWasToldToDozeIsWokenByALeaderThatWasStillAwake"),
-                Mutant.of("late heartbeat puts to sleep", DOZING, "the word to wake is taken back")
+                Mutant.of(
+                                "late heartbeat makes a follower quiescent",
+                                QUIESCENCE,
+                                "a stale heartbeat cancels a wake-up")
                         .patch(
-                                FOLLOWING,
+                                LEADER_TRACKER,
                                 "heartbeat.round() < since || (heartbeat.round() == since && heartbeat.doze())",
                                 "heartbeat.round() < 0")
                         .caughtByUnitTest(

@@ -2,11 +2,11 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** Bugs of Election: ballots, votes, terms, and the reads that it confirms. */
+/** Bugs in Election: persistence of the term and vote, voting, terms and read confirmation. */
 final class ElectionMutants {
     private static final String ROLES = "core/election/RoleTransitions.java";
     private static final String VOTER = "core/election/VoteHandler.java";
-    private static final String DESK = "core/election/ElectionState.java";
+    private static final String STATE = "core/election/ElectionState.java";
     private static final String CAMPAIGN = "core/election/Campaign.java";
     private static final String LEADERSHIP = "core/election/Leadership.java";
     private static final String TESTS = "io.murmuration.core.election.";
@@ -15,13 +15,19 @@ final class ElectionMutants {
 
     static List<Mutant> ballots() {
         return List.of(
-                Mutant.of("vote before its ballot is durable", "figure 2, F1", "a restarted node votes twice in a term")
+                Mutant.of(
+                                "vote sent before it is durable",
+                                "figure 2, fence rule F1",
+                                "a restarted node votes twice in a term")
                         .patch(
-                                DESK,
+                                STATE,
                                 "emitIfReady(ballots.onceVoteIsDurable(new Effect.Send(to.node(), message)));",
                                 "send(to, message);")
                         .caughtBy("BALLOT_FIRST"),
-                Mutant.of("term and vote in two writes", "figure 2", "a candidate forgets that it has its own vote")
+                Mutant.of(
+                                "term and vote stored in two writes",
+                                "figure 2",
+                                "a candidate forgets that it voted for itself")
                         .patch(
                                 ROLES,
                                 "state.cast(state.ballots.current().advancedTo(state.term() +"
@@ -29,25 +35,28 @@ final class ElectionMutants {
                                 "state.cast(state.ballots.current().advancedTo(state.term() + 1), now);"
                                         + " state.cast(state.ballots.current().castFor(state.self), now);")
                         .caughtBy("BALLOT_FIRST", "NEVER_FORGETS"),
-                Mutant.of("fence before the ballot is durable", "F1", "a term is acted on that a crash can take back")
-                        .patch(DESK, "if (ballots.termIsDurable()) {", "if (true) {")
+                Mutant.of(
+                                "fence raised before the term is durable",
+                                "fence rule F1",
+                                "a node acts on a term that a crash can revert")
+                        .patch(STATE, "if (ballots.termIsDurable()) {", "if (true) {")
                         .caughtBy("BALLOT_FIRST"),
-                Mutant.of("recovered ballot ignored", "figure 2", "a restarted node begins anew at term 0")
-                        .patch(DESK, "new TermAndVote(recovered);", "new TermAndVote(Ballot.NONE);")
+                Mutant.of("recovered term and vote ignored", "figure 2", "a restarted node begins at term 0")
+                        .patch(STATE, "new TermAndVote(recovered);", "new TermAndVote(Ballot.NONE);")
                         .caughtBy("TERM_NEVER_FALLS", "ONE_VOTE", "ELECTION_SAFETY"),
-                Mutant.of("forgotten vote", "§5.2", "a second candidate gets the vote of the same term")
+                Mutant.of("forgotten vote", "§5.2", "a node votes for two candidates in one term")
                         .patch(
                                 "core/election/VoteRule.java",
                                 "ballot.votedFor() == null || ballot.votedFor().equals(candidate);",
                                 "true;")
                         .caughtBy("ONE_VOTE", "BALLOT_FIRST", "ELECTION_SAFETY"),
                 Mutant.of(
-                                "second ballot of a term lost in replay",
-                                "journal order",
-                                "a vote does not beat none in a replay")
+                                "vote lost in replay",
+                                "journal replay",
+                                "a record without a vote overrides the vote of the same term")
                         .patch("core/model/Ballot.java", "return votedFor != null ? this : other;", "return this;")
                         .caughtBy("NEVER_FORGETS", "ONE_VOTE", "ELECTION_SAFETY"),
-                Mutant.of("replay lowers the ballot", "journal order", "the lower of two terms wins in a replay")
+                Mutant.of("replay lowers the term", "journal replay", "replay keeps the lower of two terms")
                         .patch(
                                 "core/model/Ballot.java",
                                 "term > other.term ? this : other",
@@ -57,26 +66,29 @@ final class ElectionMutants {
 
     static List<Mutant> votes() {
         return List.of(
-                Mutant.of("no fence for a vote", "F3", "a vote is decided on a position that Log has left")
+                Mutant.of("no fence for a vote", "fence rule F3", "a vote is based on a stale log position")
                         .patch(
                                 ROLES,
                                 "state.fence(new FencePurpose.VoteOf(from, request), now);",
                                 "decide(new FencePurpose.VoteOf(from, request), 0, state.stalls.last(), now);")
                         .caughtBy("FENCE"),
-                Mutant.of("up-to-date by index before term", "§5.4.1", "a longer log of older terms wins")
+                Mutant.of(
+                                "logs compared by index before term",
+                                "§5.4.1",
+                                "a longer log with older terms wins an election")
                         .patch(
                                 "core/model/EntryId.java",
                                 "return term != other.term ? term > other.term : index >= other.index;",
                                 "return index != other.index ? index > other.index : term >= other.term;")
                         .caughtByUnitTest(
                                 "io.murmuration.paper.PaperSection541Test#laterTermIsMoreUpToDateWhateverTheLength"),
-                Mutant.of("up-to-date check missing", "§5.4.1", "anybody wins, whatever its log lacks")
+                Mutant.of("up-to-date check missing", "§5.4.1", "a candidate that lacks committed entries can win")
                         .patch(
                                 "core/model/EntryId.java",
                                 "return term != other.term ? term > other.term : index >= other.index;",
                                 "return true;")
                         .caughtBy("LEADER_COMPLETENESS", "STATE_MACHINE_SAFETY", "CORE: The leader holds"),
-                Mutant.of("vote counted twice", "§5.2", "a doubled reply makes a majority of too few")
+                Mutant.of("vote counted twice", "§5.2", "a duplicate reply lets a minority elect a leader")
                         .patch(CAMPAIGN, "private boolean asked;", "private boolean asked; private int replies = 1;")
                         .patch(
                                 CAMPAIGN,
@@ -89,13 +101,16 @@ final class ElectionMutants {
                         .from(105)
                         .caughtBy("WON_BY_MAJORITY"),
                 Mutant.of(
-                                "vote of a stale term counted",
+                                "vote from a stale term counted",
                                 "§5.2",
-                                "a late reply to an earlier candidacy counts in this one")
+                                "a late reply from an earlier election counts in this one")
                         .patch(ROLES, "reply.granted() && reply.term() == state.term(), now", "reply.granted(), now")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.CandidacyTest#countsNoReplyOfAnEarlierTermOrCandidacy"),
-                Mutant.of("pre-vote counted as a vote", "thesis 9.6", "who would vote is taken for who has voted")
+                Mutant.of(
+                                "pre-vote counted as a vote",
+                                "thesis 9.6",
+                                "a candidate wins with votes that were never cast")
                         .patch(
                                 ROLES,
                                 "agreed(from, Role.PRE_CANDIDATE, reply.granted() && reply.proposed() =="
@@ -105,15 +120,15 @@ final class ElectionMutants {
                                         + " agreed(from, Role.CANDIDATE, reply.granted() && reply.proposed() =="
                                         + " state.term(), now);")
                         .caughtBy("WON_BY_MAJORITY"),
-                Mutant.of("majority of votes off by one", "§5.2", "half of an odd group, rounded down, elects")
+                Mutant.of("majority of votes off by one", "§5.2", "a minority elects a leader")
                         .patch(
                                 "core/model/Quorum.java",
                                 "return yes > voters.size() / 2;",
                                 "return yes >= voters.size() / 2;")
                         .caughtBy("WON_BY_MAJORITY"),
                 Mutant.of(
-                                "incarnations not looked at",
-                                "bootstrap",
+                                "incarnations ignored",
+                                "incarnations",
                                 "a node that lost its disk votes under its old identity")
                         .patch(
                                 "core/model/Peer.java",
@@ -129,9 +144,9 @@ final class ElectionMutants {
                                 "STATE_MACHINE_SAFETY",
                                 "LIVENESS: there is no leader"),
                 Mutant.of(
-                                "stranger's vote counted",
+                                "non-member's vote counted",
                                 "incarnations",
-                                "a vote counts whose (id, incarnation) is no member")
+                                "a vote counts although its node and incarnation are not a member")
                         .patch(CAMPAIGN, "if (asked && members.votes(from)) {", "if (asked) {")
                         .patch(
                                 CAMPAIGN,
@@ -144,9 +159,9 @@ final class ElectionMutants {
     static List<Mutant> terms() {
         return List.of(
                 Mutant.of(
-                                "leads on in a term that it did not win",
+                                "leader stays in office in a higher term",
                                 "figure 2",
-                                "a leader adopts a term and stays leader")
+                                "a leader adopts a term that it did not win")
                         .patch(ROLES, "if (leadership != null) { endLeadership(leadership, now); }", "")
                         .from(70)
                         .caughtBy(
@@ -155,7 +170,10 @@ final class ElectionMutants {
                                 "CORE: At most one leader",
                                 "BALLOT_FIRST",
                                 "LIVENESS"),
-                Mutant.of("higher term in a response ignored", "figure 2", "whoever is behind never learns the term")
+                Mutant.of(
+                                "higher term in a response ignored",
+                                "figure 2",
+                                "a node with a stale term never learns the current one")
                         .patch(
                                 ROLES,
                                 "adoptIfHigher(message.term(), now, from.node()); inTerm",
@@ -164,7 +182,10 @@ final class ElectionMutants {
                                         + " || message instanceof ElectionRpc.HeartbeatReply)"
                                         + " && adoptIfHigher(message.term(), now, from.node()); inTerm")
                         .caughtByUnitTest(TESTS + "CandidacyTest#realTermOfAPreVoteReplyIsAdopted"),
-                Mutant.of("lower term dropped in silence", "stale terms", "a pre-vote of a lower term gets no answer")
+                Mutant.of(
+                                "request with a lower term dropped silently",
+                                "§5.1",
+                                "a pre-vote with a lower term gets no reply")
                         .patch(
                                 VOTER,
                                 "if (request.term() <= state.term() || refuses(now, false)) { refuse(from, request);",
@@ -173,24 +194,24 @@ final class ElectionMutants {
                                 TESTS + "VotingTest#leaderHeardWithinTMakesVotesAndPreVotesRefusedWithoutAdoption"),
                 Mutant.of(
                                 "pre-candidates refuse each other",
-                                "elections",
-                                "two that stand at the same time wait for each other")
+                                "thesis 9.6",
+                                "two simultaneous pre-candidates block each other")
                         .patch(ROLES, "() -> leadership != null);", "() -> leadership != null || campaign != null);")
                         .caughtBy("LIVENESS"),
-                Mutant.of("time-outs not random", "§5.2", "all stand at the same time, again and again")
+                Mutant.of("election timeouts not randomized", "§5.2", "nodes repeatedly campaign at the same time")
                         .patch(
                                 "core/election/ElectionTimer.java",
                                 "random.nextLong(timeout)",
                                 "0 * random.nextLong(timeout)")
                         .caughtByUnitTest(TESTS + "CandidacyTest#timersAreDrawnAnewFromTToTwiceT"),
-                Mutant.of("no pre-vote", "thesis 9.6", "a node that was cut off raises the term of a healthy group")
+                Mutant.of("no pre-vote", "thesis 9.6", "a partitioned node raises the term of a healthy group")
                         .patch(
                                 ROLES,
                                 "campaign = Campaign.forPreVotes("
                                         + "state.fence(new FencePurpose.Stand(), now), campaign);",
                                 "run(false, \"no pre-vote\", now);")
                         .caughtByUnitTest(TESTS + "CandidacyTest#asksForPreVotesBehindAFenceAndWithoutATermOfItsOwn"),
-                Mutant.of("pre-vote raises the term", "thesis 9.6", "asking whether one would win changes the asked")
+                Mutant.of("pre-vote raises the term", "thesis 9.6", "a pre-vote request changes the receiver's term")
                         .patch(
                                 ROLES,
                                 "voteHandler.asked(from, request, now); } else if (message instanceof"
@@ -199,20 +220,20 @@ final class ElectionMutants {
                                         + " voteHandler.asked(from, request, now);"
                                         + " } else if (message instanceof ElectionRpc.RequestVote")
                         .caughtByUnitTest(TESTS + "CandidacyTest#proposedTermOfAPreVoteIsNotAdopted"),
-                Mutant.of("no stickiness", "§6", "a vote is given although there is a leader")
+                Mutant.of("no leader stickiness", "§6", "a node grants a vote while it has a live leader")
                         .patch("core/election/LeaderStickiness.java", "(leads || silence < timeout)", "leads")
                         .caughtByUnitTest(
                                 TESTS + "VotingTest#leaderHeardWithinTMakesVotesAndPreVotesRefusedWithoutAdoption"),
-                Mutant.of("no check-quorum", "thesis 6.2", "a leader that hears nobody leads on")
+                Mutant.of("no check-quorum", "thesis 6.2", "an isolated leader never steps down")
                         .patch(
                                 ROLES,
                                 "} else if (!leadership.hasQuorum(now)) {",
                                 "} else if (!leadership.hasQuorum(now) && false) {")
                         .caughtByUnitTest(TESTS + "LeadershipTest#leaderWithoutAMajorityStepsDownWithinTwoTimeouts"),
                 Mutant.of(
-                                "no grace after a restart",
-                                "restart grace",
-                                "a restarted voter forgets what it promised to a lease")
+                                "no grace period after a restart",
+                                "fence rule F4",
+                                "a restarted voter votes while a lease that it granted is valid")
                         .patch(VOTER, "return inGrace(now) || LeaderStickiness", "return LeaderStickiness")
                         .caughtByUnitTest(TESTS + "VotingTest#restartedVoterGrantsNothingAndAdoptsNothingForT"));
     }
@@ -220,22 +241,22 @@ final class ElectionMutants {
     static List<Mutant> reads() {
         return List.of(
                 Mutant.of(
-                                "read confirmed by the round under way",
+                                "read confirmed by the round in flight",
                                 "thesis 6.4",
-                                "replies from before the read confirm it")
+                                "heartbeats sent before the read confirm it")
                         .patch(
                                 LEADERSHIP,
                                 "reads.add(asker, life, id, index, round + 1);",
                                 "reads.add(asker, life, id, index, round);")
-                        .caughtByUnitTest(TESTS + "ReadsTest#readIsConfirmedByARoundThatStartedAfterItCame"),
-                Mutant.of("read confirmed by nobody", "thesis 6.4", "a deposed leader serves reads")
+                        .caughtByUnitTest(TESTS + "ReadIndexQueueTest#readIsConfirmedByARoundThatStartedAfterItCame"),
+                Mutant.of("read not confirmed", "thesis 6.4", "a deposed leader serves reads")
                         .patch(LEADERSHIP, "long round = confirmedRound();", "long round = this.round;")
-                        .caughtByUnitTest(TESTS + "ReadsTest#readStartsARoundAtOnceIfNoneIsUnderWay"),
+                        .caughtByUnitTest(TESTS + "ReadIndexQueueTest#readStartsARoundAtOnceIfNoneIsUnderWay"),
                 Mutant.of(
-                                "heartbeat reply of an old term counts",
+                                "heartbeat reply from an old term counted",
                                 "thesis 6.4",
-                                "what was said to an earlier leadership confirms this one")
+                                "a reply from an earlier term confirms the current leadership")
                         .patch(ROLES, "leadership != null && reply.term() == state.term()", "leadership != null")
-                        .caughtByUnitTest(TESTS + "ReadsTest#replyOfAnEarlierTermConfirmsNoRead"));
+                        .caughtByUnitTest(TESTS + "ReadIndexQueueTest#replyOfAnEarlierTermConfirmsNoRead"));
     }
 }

@@ -1,13 +1,13 @@
 package io.murmuration.testkit.mutants;
 
 /**
- * What was found out about a mutant.
+ * A failure that a trial detected.
  *
- * @param by the name of the invariant that does not hold, CORE for what a core itself finds, or a test
- * @param report all that was said
+ * @param by the violated invariant, CORE for a failure that a core detected, or a unit test
+ * @param report the full failure message
  */
 public record Finding(String by, String report) {
-    /** Whether it was found by what was named beforehand: an invariant, or {@code CORE: some of its words}. */
+    /** Whether this matches an expectation: a name, or {@code NAME: part of the message}. */
     boolean isBy(String named) {
         int colon = named.indexOf(": ");
         return colon < 0

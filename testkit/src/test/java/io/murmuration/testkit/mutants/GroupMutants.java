@@ -2,7 +2,7 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** What would let the groups of one node hurt each other. */
+/** Bugs that break the isolation between the groups of one node. */
 final class GroupMutants {
     private static final String HEARTBEATS = "core/election/Heartbeats.java";
     private static final String REPLICA = "actor/driver/ReplicaId.java";
@@ -13,17 +13,14 @@ final class GroupMutants {
 
     static List<Mutant> among() {
         return List.of(
-                Mutant.of(
-                                "group of a message not looked at",
-                                "incarnations",
-                                "a group acts on what was said to another one")
+                Mutant.of("group id of a message ignored", "group isolation", "a group acts on another group's message")
                         .patch(REPLICA, "return id.equals(wire.group());", "return true;")
                         .amongGroups(GROUPS)
                         .caughtBy("OWN_GROUP"),
                 Mutant.of(
-                                "one incarnation for all beats",
+                                "one incarnation for all batched heartbeats",
                                 "incarnations",
-                                "heartbeats come from a stranger in all groups")
+                                "heartbeats carry the sender's incarnation from another group")
                         .patch(
                                 HEARTBEATS,
                                 "for (Beat beat : beats.beats()) {",
@@ -31,7 +28,10 @@ final class GroupMutants {
                         .patch(HEARTBEATS, "new Peer(node, beat.incarnation())", "new Peer(node, same)")
                         .amongGroups(GROUPS)
                         .caughtBy("OWN_GROUP"),
-                Mutant.of("beats taken to the first group", "many groups", "one group hears all, and the others nobody")
+                Mutant.of(
+                                "batched heartbeats routed to the first group",
+                                "heartbeat batching",
+                                "one group receives all heartbeats and the others none")
                         .patch(
                                 HEARTBEATS,
                                 "for (Beat beat : beats.beats()) {",
@@ -42,14 +42,20 @@ final class GroupMutants {
                                 "new Arrived(first.name(), first.group(), new Peer(node, first.incarnation())")
                         .amongGroups(GROUPS)
                         .caughtBy("OWN_GROUP"),
-                Mutant.of("beats of all nodes to one", "many groups", "a node is told what was said to another one")
+                Mutant.of(
+                                "batched heartbeats sent to one node",
+                                "heartbeat batching",
+                                "a node receives heartbeats meant for another node")
                         .patch(
                                 HEARTBEATS,
                                 "waiting.computeIfAbsent(node, any",
                                 "waiting.computeIfAbsent(looking ? waiting.firstKey() : node, any")
                         .amongGroups(GROUPS)
                         .caughtBy("OWN_GROUP"),
-                Mutant.of("a stop forgets the neighbours", "many groups", "all groups of a node stop with one of them")
+                Mutant.of(
+                                "stopping a replica stops its neighbors",
+                                "group isolation",
+                                "all groups of a node stop together")
                         .patch(
                                 "testkit/sim/node/SimNode.java",
                                 "host.stopAlone(this, () -> { forget();",
@@ -57,9 +63,9 @@ final class GroupMutants {
                         .amongGroups(GROUPS)
                         .caughtBy("NEIGHBOURS_LIVE"),
                 Mutant.of(
-                                "a sync serves who asked for it only",
+                                "fsync completes for one group only",
                                 "durability",
-                                "what the neighbours wrote is never said to be durable")
+                                "the writes of other groups are never acknowledged")
                         .patch(
                                 HOST,
                                 "for (SimNode node : nodes) { if (node.disk().syncing()) {",

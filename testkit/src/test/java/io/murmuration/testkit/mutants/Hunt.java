@@ -6,17 +6,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of looking for one mutant.
+ * The result of a search for one mutant.
  *
- * @param seed the seed that found it, or the last one that was tried
- * @param seeds how many were tried
- * @param finding what was found, or null if the mutant survived
+ * @param seed the seed that caught it, or the last one tried
+ * @param seeds how many seeds were tried
+ * @param finding the failure, or null if the mutant survived
  */
 record Hunt(long seed, int seeds, @Nullable Finding finding) {
-    /** So many seeds are tried before a mutant is said to survive. */
+    /** A mutant survives if this many seeds do not catch it. */
     static final int SEEDS_MAX = 300;
 
-    /** By unit test, or by the faults and groups of simulated worlds. */
+    /** Trials of the unpatched code, by unit test or by faults and number of groups. */
     private static final Map<String, Trial> CONTROLS = new ConcurrentHashMap<>();
 
     static Hunt of(Mutant mutant, long from) {
@@ -37,7 +37,7 @@ record Hunt(long seed, int seeds, @Nullable Finding finding) {
         return new Hunt(from + most - 1, most, null);
     }
 
-    /** What the unmutated code does with the same. It is loaded once: what it was compiled to stays warm. */
+    /** Runs the same trial on the unpatched code, which is loaded only once so that it stays JIT-compiled. */
     static @Nullable Finding control(Mutant mutant, long seed) {
         String test = mutant.unitTest();
         String key = test == null ? mutant.faults() + " " + mutant.groups() : test;

@@ -2,11 +2,11 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** Bugs of what a Machine is at an index: its image, the end of sessions, and the comparison with others. */
+/** Bugs in the Machine's snapshot contents, session expiry and divergence detection. */
 final class ImageMutants {
-    private static final String FOLDED = "core/apply/AppliedState.java";
+    private static final String APPLIED_STATE = "core/apply/AppliedState.java";
     private static final String SESSIONS = "core/apply/Sessions.java";
-    private static final String AGREEMENT = "core/apply/DivergenceDetector.java";
+    private static final String DIVERGENCE = "core/apply/DivergenceDetector.java";
     private static final String MACHINE = "core/apply/Machine.java";
 
     private static final String TESTS = "io.murmuration.core.apply.";
@@ -16,117 +16,143 @@ final class ImageMutants {
 
     static List<Mutant> image() {
         return List.of(
-                Mutant.of("sessions not in the image", "thesis 6.3", "a restored Machine knows nobody")
+                Mutant.of("sessions missing from the snapshot", "thesis 6.3", "a restored Machine has no sessions")
                         .patch(
-                                FOLDED,
+                                APPLIED_STATE,
                                 "chain.value(), sessions.table(), state",
                                 "chain.value(), Sessions.Table.EMPTY," + " state")
                         .caughtBy(DIVERGED, "LIVENESS", "EXACTLY_ONCE", "SAME_STATE", "TRUE_READ"),
-                Mutant.of("replies not in the image", "thesis 6.3", "a restored Machine carries out a retry again")
+                Mutant.of("cached replies not restored", "thesis 6.3", "a restored Machine applies a retry again")
                         .patch(SESSIONS, "bytes += session.outcomes.add(outcome);", "")
                         .caughtBy(DIVERGED, "LIVENESS", "EXACTLY_ONCE", "SAME_STATE"),
                 Mutant.of(
-                                "dropped sessions not in the image",
+                                "dropped sessions missing from the snapshot",
                                 "sessions",
-                                "a restored leader refuses nobody whose session" + " is gone")
+                                "a restored leader cannot notify clients of expired sessions")
                         .patch(
-                                FOLDED,
+                                APPLIED_STATE,
                                 "chain.value(), sessions.table(), state",
                                 "chain.value(), new Sessions.Table(sessions.table().open(), java.util.List.of()),"
                                         + " state")
                         .from(550)
                         .caughtBy("LIVENESS", "SAME_STATE"),
-                Mutant.of("lowest not in the image", "sessions", "a restored Machine carries out what was forgotten")
+                Mutant.of(
+                                "lowest sequence number not restored",
+                                "sessions",
+                                "a restored Machine reapplies a command whose reply was evicted")
                         .patch(SESSIONS, "session.lowest = each.lowest();", "")
                         .caughtBy(DIVERGED, "LIVENESS", "EXACTLY_ONCE", "SAME_STATE"),
-                Mutant.of("last use not in the image", "log time", "a restored Machine ends sessions later than others")
+                Mutant.of(
+                                "session's last use not restored",
+                                "log time",
+                                "a restored Machine expires sessions later than the others")
                         .patch(
                                 SESSIONS,
                                 "new Gateway(each.life(), each.node()), each.usedMillis());",
                                 "new Gateway(each.life(), each.node()), elapsedMillis);")
                         .caughtBy(DIVERGED, "LIVENESS", "SAME_STATE"),
-                Mutant.of("lives not in the image", "thesis 6.3", "one life has two sessions after a restore")
+                Mutant.of(
+                                "Gateway instances not restored",
+                                "thesis 6.3",
+                                "a Gateway instance gets two sessions after a restore")
                         .patch(SESSIONS, "byLife.put(each.life(), each.session());", "")
                         .from(45)
                         .caughtBy(DIVERGED, "LIVENESS", "SAME_STATE"),
-                Mutant.of("log time not in the image", "log time", "time starts again after a restore")
-                        .patch(FOLDED, "time = image.time();", "time = LogTime.START;")
+                Mutant.of("log time not restored", "log time", "log time resets after a restore")
+                        .patch(APPLIED_STATE, "time = image.time();", "time = LogTime.START;")
                         .caughtBy("CORE: runs backwards", "CORE: time leaps", "LOG_TIME", DIVERGED, "LIVENESS"),
-                Mutant.of("members not in the image", "membership", "a restored Machine does not know who votes")
-                        .patch(FOLDED, "members = image.members();", "")
+                Mutant.of("configuration not restored", "membership", "a restored Machine does not know the voters")
+                        .patch(APPLIED_STATE, "members = image.members();", "")
                         .caughtBy("SAME_STATE"),
-                Mutant.of("chain not in the image", "divergence", "a restored Machine differs from all others")
+                Mutant.of("hash chain not restored", "divergence", "a restored Machine's hash differs from all others")
                         .patch(
-                                FOLDED,
+                                APPLIED_STATE,
                                 "chain.restore(image.shape(), image.chain());",
                                 "chain.restore(image.shape(), 0);")
                         .caughtBy(DIVERGED, "LIVENESS", "SAME_STATE"),
-                Mutant.of("restored to the past", "applying", "what was applied is taken back")
+                Mutant.of("older snapshot restored", "applying", "applied entries are rolled back")
                         .patch(
                                 MACHINE,
                                 "if (hasState && image.last().index() <= applied().index()) {",
                                 "if (hasState && image.last().index() <= 0) {")
                         .caughtByUnitTest(TESTS + "ImageTest#neverFallsBack"),
-                Mutant.of("backlog kept at a restore", "applying", "entries that the image includes are folded")
+                Mutant.of(
+                                "backlog kept after a restore",
+                                "applying",
+                                "entries that the snapshot includes are applied again")
                         .patch(MACHINE, "hasState = true; backlog.clear(); received", "hasState = true; received")
                         .caughtByUnitTest(TESTS + "ImageTest#isReplacedByASnapshotThatIsAhead"),
-                Mutant.of("two snapshots at a time", "snapshots", "one overtakes the other")
+                Mutant.of("two snapshots at a time", "snapshots", "one snapshot overtakes the other")
                         .patch("core/apply/SnapshotTrigger.java", "if (running != NONE) {", "if (running > applied) {")
                         .caughtByUnitTest(TESTS + "ImageTest#isTakenBySizeAndNeverTwoAtATime"));
     }
 
     static List<Mutant> expiry() {
         return List.of(
-                Mutant.of("sessions end by the wall clock", "log time", "a clock that jumps ends all of them at once")
+                Mutant.of("sessions expire by the wall clock", "log time", "a clock jump expires all sessions at once")
                         .patch(SESSIONS, "nowMillis = time.elapsedMillis();", "nowMillis = time.millis();")
                         .caughtByUnitTest(
                                 TESTS + "SessionsTest#livesAnHourByDefaultAndAClockThatJumpsCountsTenSeconds"),
-                Mutant.of("a command keeps no session alive", "log time", "sessions end while they are used")
+                Mutant.of("command does not refresh its session", "log time", "active sessions expire")
                         .patch(SESSIONS, "used.usedMillis = nowMillis;", "")
                         .caughtByUnitTest(TESTS + "SessionsTest#dropsWhatHasBeenIdleForTooLongByTheLogsTime"),
-                Mutant.of("sessions never end", "thesis 6.3", "the table grows to its bound")
+                Mutant.of("sessions never expire", "thesis 6.3", "the session table grows to its limit")
                         .patch(SESSIONS, "- eldest.usedMillis <= idleMillis", "<= Long.MAX_VALUE")
                         .caughtByUnitTest(TESTS + "LoggedTimeTest#refusesACommandOfASessionThatExpiredAndNeverFoldsIt"),
-                Mutant.of("dropped session forgotten at once", "determinism", "its Gateway is never refused")
+                Mutant.of(
+                                "dropped session forgotten immediately",
+                                "sessions",
+                                "its Gateway never learns that the session expired")
                         .patch(SESSIONS, "gone.put(dropped.number, dropped.gateway);", "")
                         .caughtByUnitTest(TESTS + "SessionsTest#knowsWhereToSendTheRefusalOfADroppedSession"));
     }
 
     static List<Mutant> agreement() {
         return List.of(
-                Mutant.of("a minority stops a replica", "divergence", "whoever differs is believed")
+                Mutant.of("minority stops a replica", "divergence", "any different hash counts as divergence")
                         .patch(
-                                AGREEMENT,
+                                DIVERGENCE,
                                 "Quorum.reached(members, peer -> Objects.equals(round.values.get(peer), value))",
                                 "value != round.own || Quorum.reached(members, peer ->"
                                         + " Objects.equals(round.values.get(peer), value))")
-                        .caughtByUnitTest(TESTS + "AgreementTest#stopsWhereAMajoritySaysOtherwise"),
-                Mutant.of("one other decides", "divergence", "whoever reported last is right, be it the leader")
+                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#stopsWhereAMajoritySaysOtherwise"),
+                Mutant.of("single report decides divergence", "divergence", "the latest report overrides the majority")
                         .patch(
-                                AGREEMENT,
+                                DIVERGENCE,
                                 "return round.members == null ? null : judge(index, round, round.members, out);",
                                 "return round.members == null ? null"
                                         + " : hash.chain() == round.own ? agree(index)"
                                         + " : diverged(index, hash.chain(), round);")
-                        .caughtByUnitTest(TESTS + "AgreementTest#goesOnWithTheMajority"),
-                Mutant.of("strangers count", "divergence", "a former disk or a stranger makes a majority")
+                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#goesOnWithTheMajority"),
+                Mutant.of(
+                                "non-members' hashes counted",
+                                "divergence",
+                                "a former incarnation or a non-member completes a majority")
                         .patch(
-                                AGREEMENT,
+                                DIVERGENCE,
                                 "Quorum.reached(members, peer -> Objects.equals(round.values.get(peer), value))",
                                 "2 * java.util.Collections.frequency(round.values.values(), value)"
                                         + " > members.voters().size()")
-                        .caughtByUnitTest(TESTS + "AgreementTest#countsNobodyButTheVotersAtThatIndex"),
-                Mutant.of("differs and goes on", "divergence", "a state that is not the group's is served")
-                        .patch(AGREEMENT, ": diverged(index, value, round);", ": agree(index);")
-                        .caughtByUnitTest(TESTS + "AgreementTest#aMachineReportsAtFixedIndicesAndStopsBeforeItAnswers"),
-                Mutant.of("answers before it stops", "divergence", "callers hear of a state that is not the group's")
+                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#countsNobodyButTheVotersAtThatIndex"),
+                Mutant.of("diverged replica keeps running", "divergence", "clients are served a diverged state")
+                        .patch(DIVERGENCE, ": diverged(index, value, round);", ": agree(index);")
+                        .caughtByUnitTest(
+                                TESTS + "DivergenceDetectorTest#aMachineReportsAtFixedIndicesAndStopsBeforeItAnswers"),
+                Mutant.of(
+                                "diverged replica replies before it stops",
+                                "divergence",
+                                "clients receive replies from a diverged state")
                         .patch(
                                 MACHINE,
                                 "if (failure instanceof Diverged) {",
                                 "if (failure instanceof Diverged && answers.effects().isEmpty()) {")
-                        .caughtByUnitTest(TESTS + "AgreementTest#aMachineReportsAtFixedIndicesAndStopsBeforeItAnswers"),
-                Mutant.of("a replaced state is compared", "divergence", "a replica stops for what it no longer is")
-                        .patch(AGREEMENT, "rounds.headMap(index, true).clear(); reached = index;", "")
-                        .caughtByUnitTest(TESTS + "AgreementTest#judgesNothingOfAStateThatWasReplaced"));
+                        .caughtByUnitTest(
+                                TESTS + "DivergenceDetectorTest#aMachineReportsAtFixedIndicesAndStopsBeforeItAnswers"),
+                Mutant.of(
+                                "replaced state compared",
+                                "divergence",
+                                "a replica stops because of a state that it no longer has")
+                        .patch(DIVERGENCE, "rounds.headMap(index, true).clear(); reached = index;", "")
+                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#judgesNothingOfAStateThatWasReplaced"));
     }
 }

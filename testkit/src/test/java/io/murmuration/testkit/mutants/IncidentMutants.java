@@ -13,7 +13,7 @@ final class IncidentMutants {
 
     static List<Mutant> forks() {
         return List.of(
-                Mutant.of("ignores the nonce", "forks", "logs of two leaders of one term are spliced")
+                Mutant.of("nonce ignored", "forks", "the logs of two leaders of one term are spliced")
                         .patch(FORKS, "if (known == null || known.nonce() != nonce) {", "if (known == null) {")
                         .patch(
                                 FORKS,
@@ -21,22 +21,22 @@ final class IncidentMutants {
                                 "if (own != null && own.nonce() == 0) {")
                         .inWorldsWith(RESTORES)
                         .caughtBy("LOG_MATCHING", "COMMIT_SURVIVES", "INCIDENT_FOUND"),
-                Mutant.of("forgets the commit index", "forks", "a restarted replica truncates committed entries")
+                Mutant.of("commit index not recovered", "forks", "a restarted replica truncates committed entries")
                         .patch(
                                 "core/log/LogState.java",
                                 "this.commit = recovered.commit();",
                                 "this.commit = recovered.base().index();")
                         .inWorldsWith(RESTORES)
                         .caughtBy("COMMIT_SURVIVES", "CORE: is committed up to"),
-                Mutant.of("a fork halts one replica", "forks", "the other members go on serving")
+                Mutant.of("fork halts only one replica", "forks", "the other members keep serving")
                         .patch(MONITOR, "port.halt(forked.fork());", "port.describe(from);")
                         .inWorldsWith(RESTORES)
                         .caughtBy("INCIDENT_FOUND"),
-                Mutant.of("an uncommitted tail is a fork", "forks", "an ordinary change of leader halts the group")
+                Mutant.of("uncommitted tail treated as a fork", "forks", "an ordinary leader change halts the group")
                         .patch(FORKS, "return state.tail().id(state.commit());", "return state.tail().last();")
                         .inWorldsWith("LATEST_LEVEL", "CUT", "CRASH")
                         .caughtBy("CORE: knows to be committed"),
-                Mutant.of("reads before the replay", "forks", "a local read after a restart sees an old state")
+                Mutant.of("read served before replay", "forks", "a local read after a restart sees an old state")
                         .patch("core/apply/Machine.java", "reads.read(Math.max(index, readsFrom),", "reads.read(index,")
                         .inWorldsWith("LATEST_LEVEL", "CRASH", "SLOW_MAILBOX")
                         .caughtBy("COMMIT_SURVIVES"));
@@ -44,21 +44,24 @@ final class IncidentMutants {
 
     static List<Mutant> groups() {
         return List.of(
-                Mutant.of("a duplicate goes on", "second bootstrap", "two groups of one name accept writes")
+                Mutant.of("duplicate group keeps running", "second bootstrap", "two groups with one name accept writes")
                         .patch(
                                 MONITOR,
                                 "&& !own.containsAll(original.votingNodes());",
                                 "&& own.containsAll(original.votingNodes());")
                         .inWorldsWith("WIPED_FOUNDER", "LOSS")
                         .caughtBy("INCIDENT_FOUND"),
-                Mutant.of("erases before the commit", "deletion", "a deletion that is lost has erased members")
+                Mutant.of(
+                                "erased before the deletion commits",
+                                "deletion",
+                                "members are erased by a deletion that never commits")
                         .patch(
                                 "core/log/LogState.java",
                                 "if (members().deleted() && membersAt(commit).deleted()) {",
                                 "if (members().deleted()) {")
                         .inWorldsWith("DELETE_GROUP", "LOSS")
                         .caughtBy("NO_FALSE_ALARM"),
-                Mutant.of("never asks for a tombstone", "deletion", "a member that was away keeps its data")
+                Mutant.of("tombstone never requested", "deletion", "a member that missed the deletion keeps its data")
                         .patch(MONITOR, "port.askIfDeleted(node);", "probe(node);")
                         .inWorldsWith("DELETE_GROUP", "LOSS")
                         .caughtBy("INCIDENT_FOUND"));

@@ -2,7 +2,7 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** Bugs of leases and of handing leadership over. */
+/** Bugs in leases and leadership transfer. */
 final class LeadershipMutants {
     private static final String LEASE = "core/election/Lease.java";
     private static final String LEADERSHIP = "core/election/Leadership.java";
@@ -15,7 +15,10 @@ final class LeadershipMutants {
 
     static List<Mutant> leases() {
         return List.of(
-                Mutant.of("lease counted from the answer", "thesis 6.4.1", "a lease outlives what was promised for it")
+                Mutant.of(
+                                "lease measured from the reply",
+                                "thesis 6.4.1",
+                                "a lease outlasts the followers' promise not to vote")
                         .patch(LEASE, "private long until;", "private long until; long answeredAt;")
                         .patch(
                                 LEASE,
@@ -27,19 +30,25 @@ final class LeadershipMutants {
                                 "follower.heardAt = now; lease.answeredAt = now; if")
                         .caughtByUnitTest(LEASES + "leaseRunsFromTheSendingOfTheRoundNotFromItsAnswer"),
                 Mutant.of(
-                                "lease kept when members change",
+                                "lease kept after a membership change",
                                 "leases",
-                                "others than those who promised can elect a leader")
+                                "voters that did not grant the lease can elect a leader")
                         .patch(LEADERSHIP, "lease.membersChanged();", "")
                         .caughtByUnitTest(LEASES + "leaseIsVoidWhenMembersChangeUntilARoundThatStartedAfterwards"),
-                Mutant.of("lease kept behind a hand-over", "leases", "the successor leads while the lease still holds")
+                Mutant.of(
+                                "lease kept after a leadership transfer",
+                                "leases",
+                                "the successor leads while the old lease is still valid")
                         .patch("core/election/TransferCoordinator.java", "lease.forgo();", "")
                         .caughtByUnitTest(LEASES + "thereIsNoneForTheRestOfATermInWhichSomebodyWasToldToCampaign"));
     }
 
     static List<Mutant> handingOver() {
         return List.of(
-                Mutant.of("late order to campaign obeyed", "thesis 3.10", "an order of an older term ends a leadership")
+                Mutant.of(
+                                "CampaignNow from an older term obeyed",
+                                "thesis 3.10",
+                                "a stale request deposes the current leader")
                         .patch(
                                 "core/election/RoleTransitions.java",
                                 "if (order.term() < state.term()) {",
@@ -47,41 +56,44 @@ final class LeadershipMutants {
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.CandidacyTest#campaignNowOfAnotherTermIsNotObeyed"),
                 Mutant.of(
-                                "order of an earlier hand-over obeyed",
+                                "CampaignNow from an abandoned transfer obeyed",
                                 "thesis 3.10",
-                                "a leader that leads on loses an election")
+                                "a late request deposes a leader that has resumed")
                         .patch(
                                 "core/election/LeaderTracker.java",
                                 "mark != null && now - mark.getValue() < state.timeout;",
                                 "mark != null;")
                         .caughtByUnitTest(
                                 "io.murmuration.core.election.CandidacyTest#campaignNowThatComesLateIsNotObeyed"),
-                Mutant.of("who is being stopped is well", "stalls", "leadership goes to who is about to end")
+                Mutant.of(
+                                "stopping node reports itself healthy",
+                                "graceful shutdown",
+                                "leadership moves to a node that is shutting down")
                         .patch(
                                 "core/election/LeaderTracker.java",
                                 "!state.retiring && state.stalls.healthy(now),",
                                 "state.stalls.healthy(now),")
                         .caughtByUnitTest("io.murmuration.core.election.TransferCoordinatorTest"
                                 + "#whoIsBeingStoppedSaysThatNobodyShouldChooseIt"),
-                Mutant.of("handed over without levelling", "thesis 3.10", "who lacks entries is told to campaign")
+                Mutant.of("transfer without catch-up", "thesis 3.10", "a node that lacks entries is asked to campaign")
                         .patch(
                                 "core/log/LeadershipTransfer.java",
                                 "if (phase == Phase.LEVELLING && to != null && level(to)) {",
                                 "if (phase == Phase.LEVELLING && to != null) {")
                         .caughtByUnitTest(HAND_OVERS + "holdsProposalsBackUntilTheTargetIsLevelAndBeyond"),
-                Mutant.of("proposals taken during a hand-over", "thesis 3.10", "the target never becomes level")
+                Mutant.of("proposals accepted during a transfer", "thesis 3.10", "the target never catches up")
                         .patch(
                                 "core/log/Leader.java",
                                 "while (!transfer.holdsBack() && !proposals",
                                 "while (!proposals")
                         .caughtByUnitTest(HAND_OVERS + "holdsProposalsBackUntilTheTargetIsLevelAndBeyond"),
-                Mutant.of("successor that cannot win", "stalls", "a leader is thrown out for nobody")
+                Mutant.of("successor cannot win", "stalls", "a leader steps down although no other node can be elected")
                         .patch(
                                 "core/election/SuccessorRule.java",
                                 "status.fit() && wins(members, status.last(), heard)",
                                 "status.fit()")
                         .caughtByUnitTest(SUCCESSIONS + "leaderStaysIfNobodyCouldWinWithoutIt"),
-                Mutant.of("rest ignored", "stalls", "leadership goes to and fro")
+                Mutant.of("transfer cooldown ignored", "stalls", "leadership flaps between nodes")
                         .patch(
                                 "core/election/TransferCooldown.java",
                                 "return ever && now - until < 0;",

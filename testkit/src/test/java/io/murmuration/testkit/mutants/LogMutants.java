@@ -2,7 +2,7 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** Bugs of Log: the fence, entries, commitment, acknowledgements, and what is said to those who wait. */
+/** Bugs in Log: the fence, replication, commitment, acknowledgements and replies to clients. */
 final class LogMutants {
     private static final String LOG = "core/log/ReplicatedLog.java";
     private static final String FOLLOWER = "core/log/Follower.java";
@@ -18,7 +18,7 @@ final class LogMutants {
 
     static List<Mutant> fence() {
         return List.of(
-                Mutant.of("no fence", "F2", "Log acknowledges whatever term it hears, before Election knows of it")
+                Mutant.of("no fence", "fence rule F2", "Log acknowledges a higher term before Election has adopted it")
                         .patch(
                                 LOG,
                                 "state.emit(new Effect.TermSeen(message.term())); deferred.hold(from, message);",
@@ -28,9 +28,9 @@ final class LogMutants {
                                         + " now); }")
                         .caughtBy("BALLOT_FIRST"),
                 Mutant.of(
-                                "append of a lower term taken",
-                                "F2, §5.1",
-                                "an old leader's entries are taken behind the fence")
+                                "append from a lower term accepted",
+                                "fence rule F2, §5.1",
+                                "an old leader's entries are accepted after the fence has moved")
                         .patch(LOG, "if (request.term() < fence) {", "if (request.term() < 0) {")
                         .from(15)
                         .caughtBy(
@@ -38,7 +38,10 @@ final class LogMutants {
                                 "CORE: At most one leader",
                                 "CORE: or are of a later term",
                                 "LOG_MATCHING"),
-                Mutant.of("Log open before its first fence", "F4", "a restarted Log acknowledges a term that is over")
+                Mutant.of(
+                                "Log open before its first fence",
+                                "fence rule F4",
+                                "a restarted Log acknowledges a stale term")
                         .patch(LOG, "private long fence = CLOSED;", "private long fence;")
                         .patch(
                                 LOG,
@@ -46,9 +49,9 @@ final class LogMutants {
                                 "this.fence = state.tail().last().term(); this.follower = new Follower(state, fence);")
                         .caughtByUnitTest(TESTS + "LogFenceTest#staysClosedUntilItsFirstFence"),
                 Mutant.of(
-                                "leads on behind a higher fence",
-                                "F2",
-                                "neither Resign nor a higher fence ends leading; either alone suffices")
+                                "Log keeps leading under a higher fence",
+                                "fence rule F2",
+                                "neither Resign nor a higher fence ends leadership; either alone suffices")
                         .patch(LOG, "if (term > fence) { endLeading();", "if (term > fence) {")
                         .patch(
                                 LOG,
@@ -62,22 +65,19 @@ final class LogMutants {
                 Mutant.of(
                                 "previous entry not compared",
                                 "§5.3",
-                                "entries are appended behind another entry than the leader's")
+                                "entries are appended after an entry that differs from the leader's")
                         .patch(
                                 APPEND,
                                 "boolean same = tail.term(previous.index()) == previous.term();",
                                 "boolean same = true;")
                         .caughtByUnitTest(TESTS + "LogFollowerTest#hintsWhereTheLogsPart"),
-                Mutant.of("conflict not looked for", "§5.3", "a conflicting entry stays, and is acknowledged")
+                Mutant.of("conflict not detected", "§5.3", "a conflicting entry is kept and acknowledged")
                         .patch(
                                 APPEND,
                                 "if (id.index() > tail.base().index() && tail.term(id.index()) != id.term()) {",
                                 "if (id.index() > tail.base().index() && tail.term(id.index()) > id.term()) {")
                         .caughtBy("COMMITTED_IS_DURABLE", "STATE_MACHINE_SAFETY", "LOG_MATCHING", "LIVENESS"),
-                Mutant.of(
-                                "truncates on a stale append",
-                                "truncation",
-                                "an old or short message deletes what follows it")
+                Mutant.of("stale append truncates", "figure 2", "an old or short append deletes the entries after it")
                         .patch(
                                 FOLLOWER,
                                 "int first = AppendRule.firstLacking(tail, state.commit(), entries);",
@@ -91,9 +91,9 @@ final class LogMutants {
                                         + " private void acknowledge(Waiting reply) {")
                         .caughtBy("CORE: Nothing at or below the commit index", "COMMITTED_IS_DURABLE"),
                 Mutant.of(
-                                "truncates on a stale append, unguarded",
-                                "truncation",
-                                "the same without the check at the commit index")
+                                "stale append truncates committed entries",
+                                "figure 2",
+                                "a stale append deletes entries, with the commit index check removed")
                         .patch(
                                 FOLLOWER,
                                 "int first = AppendRule.firstLacking(tail, state.commit(), entries);",
@@ -113,15 +113,18 @@ final class LogMutants {
                                 "LEADER_COMPLETENESS",
                                 "LIVENESS"),
                 Mutant.of(
-                                "all in flight carry one previous",
+                                "pipelined appends share one previous entry",
                                 "§5.3",
-                                "pipelined appends name the entry that was matched last")
+                                "every append in flight names the last matched entry as its predecessor")
                         .patch(
                                 "core/log/Replication.java",
                                 "EntryId previous = state.tail().id(progress.next() - 1);",
                                 "EntryId previous = state.tail().id(progress.match());")
                         .caughtBy("CORE: that do not follow each other"),
-                Mutant.of("no entry of the own term", "§8", "a new leader commits nothing until somebody asks")
+                Mutant.of(
+                                "no no-op from a new leader",
+                                "§8",
+                                "a new leader commits nothing until a client sends a command")
                         .patch(
                                 LEADER,
                                 "append(List.of(new Entry(new EntryId(noOp, term), at.millis(), new NoOp())),"
@@ -130,9 +133,9 @@ final class LogMutants {
                         .caughtByUnitTest(
                                 TESTS + "LogLeaderTest#beginsWithANoOpOfItsOwnTermSentInParallelWithItsOwnWrite"),
                 Mutant.of(
-                                "hint below the commit index",
+                                "conflict hint below the commit index",
                                 "log matching",
-                                "the search goes back behind what is committed")
+                                "the leader backtracks into committed entries")
                         .patch(
                                 "core/log/ConflictHint.java",
                                 "first.index() >= commit ? first : tail.id(commit)",
@@ -145,16 +148,19 @@ final class LogMutants {
                 Mutant.of(
                                 "old term committed by count",
                                 "§5.4.2, figure 8",
-                                "an entry of an old term is committed by copies")
+                                "an entry from an old term is committed by counting replicas")
                         .patch(COMMIT, "return termAt.applyAsLong(agreed) == term ? agreed : commit;", "return agreed;")
                         .caughtBy("COMMITS_OWN_TERM"),
-                Mutant.of("majority of copies off by one", "§5.3", "a minority of copies commits")
+                Mutant.of("majority of replicas off by one", "§5.3", "an entry stored on a minority is committed")
                         .patch(
                                 "core/model/Quorum.java",
                                 "values[(values.length - 1) / 2]",
                                 "values[(values.length + 1) / 2]")
                         .caughtBy("COMMITTED_IS_DURABLE"),
-                Mutant.of("commit = leader's commit", "figure 2", "a follower commits what no message has verified")
+                Mutant.of(
+                                "leader's commit index trusted beyond the match",
+                                "figure 2",
+                                "a follower commits entries that it has not verified")
                         .patch(
                                 FOLLOWER,
                                 "CommitRule.heard(state.commit(), message.commit(), verified);",
@@ -163,27 +169,27 @@ final class LogMutants {
                         .caughtBy(
                                 "STATE_MACHINE_SAFETY", "CORE: The leader holds", "CORE: would replace the committed"),
                 Mutant.of(
-                                "own copy counted before it is durable",
+                                "leader's copy counted before it is durable",
                                 "durability",
-                                "a leader counts what is in memory only")
+                                "a leader counts an entry that is only in memory")
                         .patch(LEADER, "? state.durability().durable() :", "? state.tail().lastIndex() :")
                         .caughtBy("COMMITTED_IS_DURABLE"),
-                Mutant.of("counts what was sent", "§5.3", "an append counts as a copy before it is answered")
+                Mutant.of("sent entries counted as replicated", "§5.3", "an append counts before it is acknowledged")
                         .patch(
                                 "core/log/Progress.java",
                                 "return state == State.DAMAGED ? 0 : match;",
                                 "return next - 1;")
                         .caughtBy("COMMITTED_IS_DURABLE"),
                 Mutant.of(
-                                "matched counted across terms",
+                                "acknowledgement counted across terms",
                                 "durability",
-                                "an answer to an earlier leadership counts in this one")
+                                "a reply from an earlier term counts in the current one")
                         .patch(LOG, "leader != null && message.term() == fence", "leader != null")
                         .caughtByUnitTest(TESTS + "LogLeaderTest#countsOnlyThisIncarnationOfAMember"),
-                Mutant.of("matched goes back", "replication", "a late answer undoes what was known")
+                Mutant.of("match index decreases", "replication", "a late reply overwrites a newer one")
                         .patch("core/log/Progress.java", "if (index > match) { match = index;", "{ match = index;")
                         .caughtByUnitTest(TESTS + "LogReplicationTest#matchNeverGoesBackOnALateReply"),
-                Mutant.of("feeds what is not committed", "§5.3", "the Machine is fed up to the end of the log")
+                Mutant.of("uncommitted entries applied", "§5.3", "the Machine is fed beyond the commit index")
                         .patch(
                                 "core/log/ApplyWindow.java",
                                 "List<Entry> next(LogTail tail, long commit) {",
@@ -194,13 +200,13 @@ final class LogMutants {
 
     static List<Mutant> durability() {
         return List.of(
-                Mutant.of("acknowledges before the flush", "figure 2", "a crash takes back what the leader counted")
+                Mutant.of("acknowledged before the fsync", "figure 2", "a crash loses an entry that the leader counted")
                         .patch(FOLLOWER, "if (reply.matched() <= state.durability().durable()) {", "if (true) {")
                         .caughtBy("ACKNOWLEDGED_IS_DURABLE"),
                 Mutant.of(
-                                "repetition acknowledged at once",
+                                "duplicate append acknowledged immediately",
                                 "durability",
-                                "an append that brings nothing new is answered before the old one is durable")
+                                "a duplicate is acknowledged before the original is durable")
                         .patch(
                                 FOLLOWER,
                                 "boolean room = room(message.entries());",
@@ -214,7 +220,10 @@ final class LogMutants {
                                         + " else { acknowledge(new Waiting(from.node(), message.sequence(),"
                                         + " verified)); }")
                         .caughtBy("ACKNOWLEDGED_IS_DURABLE"),
-                Mutant.of("acknowledges what it did not verify", "figure 2", "the end of the log is taken for matched")
+                Mutant.of(
+                                "unverified entries acknowledged",
+                                "figure 2",
+                                "a follower reports the end of its log as matched")
                         .patch(
                                 FOLLOWER,
                                 "acknowledge(new Waiting(from.node(), message.sequence(), verified));",
@@ -224,13 +233,13 @@ final class LogMutants {
                 Mutant.of(
                                 "truncated entry still durable",
                                 "durability",
-                                "what replaced a durable entry counts as durable")
+                                "an entry that replaces a durable one counts as durable")
                         .patch(DURABILITY, "durable = Math.min(durable, first - 1);", "")
                         .caughtBy("ACKNOWLEDGED_IS_DURABLE", "COMMITTED_IS_DURABLE"),
                 Mutant.of(
-                                "storage acknowledgement by index only",
+                                "write acknowledged by index only",
                                 "durability",
-                                "the write of a replaced entry makes the new one durable")
+                                "the write of a replaced entry marks its replacement as durable")
                         .patch(DURABILITY, "earlier.last = Math.min(earlier.last, first - 1);", "")
                         .caughtByUnitTest(TESTS + "LogFollowerTest#abaOfAsynchronousWrites"));
     }
@@ -238,32 +247,35 @@ final class LogMutants {
     static List<Mutant> answers() {
         return List.of(
                 Mutant.of(
-                                "not applied, says who steps down",
-                                "honest outcomes",
-                                "what was appended is said to be surely gone")
+                                "leader that steps down reports not applied",
+                                "command outcomes",
+                                "an appended command that may still commit is reported as not applied")
                         .patch(
                                 PROPOSALS,
                                 "refuse(state, run.copy(), run.from(), run.until(), leader, false);",
                                 "refuse(state, run.copy(), run.from(), run.until(), leader, true);")
                         .from(70)
                         .caughtBy("HONEST_OUTCOME"),
-                Mutant.of("truncated is taken for gone", "honest outcomes", "another node may hold it and win")
+                Mutant.of(
+                                "truncated command reported as not applied",
+                                "command outcomes",
+                                "another node may hold the entry and win an election")
                         .patch(PROPOSALS, "if (run.last() > commit) {", "if (run.last() > state.tail().lastIndex()) {")
                         .caughtByUnitTest(
                                 TESTS + "LogLeaderTest#saysSurelyNotOnlyWhenAnotherEntryIsCommittedAtThatIndex"),
                 Mutant.of(
                                 "read before the first commit of the term",
                                 "§8",
-                                "a new leader does not know what is committed")
+                                "a new leader serves reads at a stale commit index")
                         .patch(LEADER, "if (state.commit() >= noOp) {", "if (state.commit() >= 0) {")
                         .caughtBy("REAL_TIME"),
-                Mutant.of("read index of the term's beginning", "thesis 6.4", "a read sees what was committed long ago")
+                Mutant.of("read index fixed at the start of the term", "thesis 6.4", "a read misses later commits")
                         .patch(
                                 LEADER,
                                 "message.life(), message.id(), state.commit(), term",
                                 "message.life(), message.id(), noOp, term")
                         .caughtBy("REAL_TIME"),
-                Mutant.of("read answered by Log alone", "thesis 6.4", "nobody is asked whether this node still leads")
+                Mutant.of("read answered by Log alone", "thesis 6.4", "a read is served without confirming leadership")
                         .patch(
                                 LEADER,
                                 "new Effect.ConfirmRead(read.asker(), message.life(), message.id(),"

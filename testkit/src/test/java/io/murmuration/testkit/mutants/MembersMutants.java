@@ -2,7 +2,7 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** Bugs of members: how a leader changes them, who counts meanwhile, and how a node joins. */
+/** Bugs in membership changes, joint quorums and joining. */
 final class MembersMutants {
     private static final String QUORUM = "core/model/Quorum.java";
     private static final String CHANGE = "core/log/MembershipCoordinator.java";
@@ -21,7 +21,10 @@ final class MembersMutants {
 
     static List<Mutant> changing() {
         return List.of(
-                Mutant.of("only the new voters counted", "§6", "what is decided jointly needs no old majority")
+                Mutant.of(
+                                "only the new voters counted",
+                                "§6",
+                                "a joint configuration decides without a majority of the old voters")
                         .patch(
                                 QUORUM,
                                 "return majority(members.voters(), said) && (members.outgoing().isEmpty() ||"
@@ -33,7 +36,10 @@ final class MembersMutants {
                                         + " Math.min(incoming, agreed(members.outgoing(), value));",
                                 "return incoming;")
                         .caughtBy("WON_BY_MAJORITY", "COMMITTED_IS_DURABLE"),
-                Mutant.of("only the old voters counted", "§6", "what is decided jointly needs no new majority")
+                Mutant.of(
+                                "only the old voters counted",
+                                "§6",
+                                "a joint configuration decides without a majority of the new voters")
                         .patch(
                                 QUORUM,
                                 "return majority(members.voters(), said) && (members.outgoing().isEmpty() ||"
@@ -45,7 +51,10 @@ final class MembersMutants {
                                         + " Math.min(incoming, agreed(members.outgoing(), value));",
                                 "return members.joint() ? agreed(members.outgoing(), value) : incoming;")
                         .caughtBy("WON_BY_MAJORITY", "COMMITTED_IS_DURABLE"),
-                Mutant.of("final before joint is committed", "§6", "the new voters decide while the old ones still do")
+                Mutant.of(
+                                "final configuration before the joint one commits",
+                                "§6",
+                                "the old and the new voters can decide independently")
                         .patch(
                                 CHANGE,
                                 "|| state.commit() < noOp || pending()) { return; }",
@@ -53,9 +62,9 @@ final class MembersMutants {
                         .patch(CHANGE, "if (pending()) { throw", "if (pending() && !state.members().joint()) { throw")
                         .caughtByUnitTest(CHANGES + "jointMembersAreCommittedByBothMajoritiesAndFinalOnesByTheNew"),
                 Mutant.of(
-                                "change before an entry of the own term is committed",
-                                "(Ongaro, 2015)",
-                                "a leader changes members that another leader has changed meanwhile")
+                                "membership change before the term's first commit",
+                                "membership",
+                                "a change conflicts with an earlier leader's uncommitted change")
                         .patch(
                                 CHANGE,
                                 "if (state.commit() < noOp) { return new Underway",
@@ -65,13 +74,16 @@ final class MembersMutants {
                                 "|| state.commit() < noOp || pending()) { return; }",
                                 "|| pending()) { return; }")
                         .caughtByUnitTest(CHANGES + "changesNothingBeforeAnEntryOfItsOwnTermIsCommitted"),
-                Mutant.of("two changes at once", "thesis 4.1", "the second order replaces the first one half-way")
+                Mutant.of("two changes at once", "thesis 4.1", "a second request replaces a change in progress")
                         .patch(
                                 CHANGE,
                                 "if (current != null && !current.goal.same(goal)) {",
                                 "if (current != null && !current.goal.same(goal)) { begin(goal, now); } if (false) {")
                         .caughtByUnitTest(CHANGES + "oneChangeAtATimeButTheSameOneTwiceIsOne"),
-                Mutant.of("members taken at commit", "§6", "a node does not use the latest members in its log")
+                Mutant.of(
+                                "configuration takes effect at commit",
+                                "§6",
+                                "a node does not use the latest configuration in its log")
                         .patch(
                                 STATE,
                                 "members.appended(entries); tellMembers(before); long sequence",
@@ -83,24 +95,24 @@ final class MembersMutants {
                                         + " members.appended(tail.slice(commit + 1, index, Long.MAX_VALUE)); }"
                                         + " commit = index;")
                         .caughtBy("COMMITTED_IS_DURABLE", "CORE", "LIVENESS", "LEADER_COMPLETENESS", "WON_BY_MAJORITY"),
-                Mutant.of("members not rolled back", "§6", "members of entries that were replaced stay in force")
+                Mutant.of("configuration not rolled back", "§6", "a truncated configuration stays current")
                         .patch(STATE, "members.truncated(from);", "")
                         .caughtByUnitTest(FOLLOWER + "membersAreInForceWhenAppendedAndRolledBackWhenTruncated"),
-                Mutant.of("learners counted", "thesis 4.2.1", "who only learns makes a majority")
+                Mutant.of("learners counted", "thesis 4.2.1", "a learner counts toward a majority")
                         .patch(
                                 QUORUM,
                                 "long incoming = agreed(members.voters(), value);",
                                 "long incoming = agreed(java.util.stream.Stream.concat(members.voters().stream(),"
                                         + " members.learners().stream()).toList(), value);")
                         .caughtBy("COMMITTED_IS_DURABLE"),
-                Mutant.of("promoted without catch-up", "thesis 4.2.1", "a voter without entries holds up all commits")
+                Mutant.of("promoted without catch-up", "thesis 4.2.1", "a voter with an empty log blocks commits")
                         .patch(
                                 CHANGE,
                                 "return current.caughtUp(newcomers, replication, state.tail().lastIndex(), now)",
                                 "return (current.caughtUp(newcomers, replication, state.tail().lastIndex(), now)"
                                         + " || true)")
                         .caughtByUnitTest(CHANGES + "aLearnerIsPromotedOnlyAfterARoundThatWasShort"),
-                Mutant.of("voters that do not answer", "§6", "an operator orders the group to stand still")
+                Mutant.of("unreachable voters accepted", "§6", "a membership change leaves the group without a quorum")
                         .patch(CHANGE, "&& current.canDecide(target, state.self(), replication, now);", ";")
                         .caughtByUnitTest(STORIES + "aChangeWhoseVotersDoNotAnswerIsDeclined"),
                 Mutant.of("removed leader counts itself", "§6", "a leader commits its own removal with a minority")
@@ -117,21 +129,30 @@ final class MembersMutants {
 
     static List<Mutant> ordering() {
         return List.of(
-                Mutant.of("late copy obeyed", "members", "what was settled and undone since is done again")
+                Mutant.of(
+                                "late copy of an admin request executed",
+                                "membership",
+                                "a change that was completed and then reversed is repeated")
                         .patch(
                                 "core/log/AdminRequestDeduplicator.java",
                                 "if (seen == null || !seen.ticket().equals(message.ticket())) {",
                                 "if (seen == null) { remember(order, new Known(new Ticket(term, ++tickets), null));"
                                         + " return true; } if (false) {")
                         .caughtByUnitTest(ORDERS + "aCopyThatNobodyWaitsForBeginsNothing"),
-                Mutant.of("settled orders forgotten", "members", "a repeated order takes effect twice")
+                Mutant.of(
+                                "completed admin requests forgotten",
+                                "membership",
+                                "a retried admin request takes effect twice")
                         .patch(
                                 CHANGE,
                                 "return members.joint() || pending() ? new Underway(how())"
                                         + " : new Settled(members.bare());",
                                 "return null;")
                         .caughtByUnitTest(ORDERS + "whatAnEarlierLeaderHasSettledIsNotDoneAgain"),
-                Mutant.of("settled without an entry", "thesis 6.4", "a leader that is cut off settles by old members")
+                Mutant.of(
+                                "admin request completed without a log entry",
+                                "thesis 6.4",
+                                "an isolated leader answers from a stale configuration")
                         .patch(CHANGE, "if (waiters.allIn(members)) { end(", "if (true) { end(")
                         .caughtByUnitTest(ORDERS + "aLeaderThatCommitsNothingSettlesNothing"));
     }
@@ -139,61 +160,73 @@ final class MembersMutants {
     static List<Mutant> joining() {
         return List.of(
                 Mutant.of(
-                                "standing ignores the committed members",
+                                "candidacy ignores the committed configuration",
                                 "§6",
-                                "nobody can win when only removed voters hold the final members")
+                                "no node can win if only removed voters hold the final configuration")
                         .patch(
                                 STATE,
                                 "return members.inForce().votes(self) || decidedMembers().votes(self);",
                                 "return members.inForce().votes(self);")
                         .caughtByUnitTest(FOLLOWER + "mayStandUntilItsRemovalIsCommittedAndAgainWhenItIsRolledBack"),
-                Mutant.of("learners stand", "thesis 4.2.1", "who only learns raises the term and may lead")
+                Mutant.of("learners campaign", "thesis 4.2.1", "a learner raises the term and may become leader")
                         .patch(
                                 STATE,
                                 "return members.inForce().votes(self) || decidedMembers().votes(self);",
                                 "return members.inForce().contains(self) || decidedMembers().votes(self);")
                         .caughtByUnitTest(FOLLOWER + "aNodeThatWasInvitedWithoutMembersNeverStandsUntilTheLogNamesIt"),
-                Mutant.of("invitation of another life obeyed", "bootstrap", "a lost disk joins as whom it was before")
+                Mutant.of(
+                                "invitation for another incarnation accepted",
+                                "bootstrap",
+                                "a node that lost its disk joins under its old identity")
                         .patch(
                                 FOUNDING,
                                 "List.of(), List.of(), List.of(invited.you()));",
                                 "List.of(), List.of(), List.of(self));")
                         .patch(FOUNDING, "return invited.you().equals(self) ? heardOf", "return true ? heardOf")
                         .caughtByUnitTest(FOUNDINGS + "anInvitationForAnotherLifeOfTheDiskIsNothing"),
-                Mutant.of("founded with later members", "Founding", "members from the middle stand at index 0")
+                Mutant.of(
+                                "later configuration stored as the initial one",
+                                "bootstrap",
+                                "a joining node stores the wrong members at index 0")
                         .patch(
                                 FOUNDING,
                                 "persist(new StoreRecord.Founded(known, atZero));",
                                 "persist(new StoreRecord.Founded(known, named));")
                         .caughtBy("FOUNDED_ONCE"),
-                Mutant.of("joined without founders", "bootstrap", "a log begins without members, unlike all others")
+                Mutant.of(
+                                "joined without the initial members",
+                                "bootstrap",
+                                "one log starts without a configuration, unlike the others")
                         .patch(FOUNDING, "return atZero.equals(Members.NONE) ? List.of() : persist(", "return persist(")
                         .caughtByUnitTest(FOUNDINGS + "nobodyJoinsWithoutTheMembersThatTheGroupWasFoundedWith"),
                 Mutant.of(
-                                "founders dropped with the prefix",
+                                "initial members lost in compaction",
                                 "compaction",
-                                "who joins later finds nobody who knows index 0")
+                                "a node that joins later cannot learn the initial members")
                         .patch(PREFIX, "state.founded(), members,", "Members.NONE, members,")
                         .caughtByUnitTest(SNAPSHOTS + "theBaseNamesTheMembersInForceThere"),
                 Mutant.of(
-                                "two lives of one name numbered alike",
+                                "two incarnations share sequence numbers",
                                 "incarnations",
-                                "the answers of one are taken for the other's")
+                                "one incarnation's replies count for the other")
                         .patch(
                                 "core/log/Replication.java",
                                 "next, incarnation * INCARNATION_SEQUENCES, now);",
                                 "next, 0, now);")
                         .caughtByUnitTest(STORIES + "whatOneLifeIsToldIsNotAnsweredByTheOther"),
                 Mutant.of(
-                                "only the newer life spoken to",
+                                "only the newer incarnation receives entries",
                                 "incarnations",
-                                "a voter that is needed and there is not fed")
+                                "a reachable voter that the quorum needs is not replicated to")
                         .patch(
                                 "core/log/Replication.java",
                                 "for (Peer peer : members.everyone().toList()) {",
                                 "for (Peer peer : members.reachable()) {")
                         .caughtByUnitTest(STORIES + "aVoterWhoseDiskComesBackIsFedByANewLeaderToo"),
-                Mutant.of("vote of another incarnation counted", "bootstrap", "a lost disk speaks for the former one")
+                Mutant.of(
+                                "vote of another incarnation counted",
+                                "incarnations",
+                                "a node that lost its disk votes for its former incarnation")
                         .patch(
                                 "core/election/Campaign.java",
                                 "if (asked && members.votes(from)) { granted.add(from); }",

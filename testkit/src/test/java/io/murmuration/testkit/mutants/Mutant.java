@@ -5,17 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bug, and what must find it. Immutable.
+ * A planted bug and the check that must catch it. Immutable.
  *
- * @param name what it is called
- * @param source where the rule stands that it breaks
- * @param breaks what it breaks, in one sentence
- * @param bug the changes that make the bug
- * @param expected by what it is found, written down beforehand: any of these
- * @param unitTest the unit test that finds it ({@code package.Class#method}), if no simulation of today can
- * @param faults which faults its worlds have, by name and with commas between; empty for the usual ones
- * @param from the first seed that is tried
- * @param groups how many groups the worlds have
+ * @param name a short description of the bug
+ * @param source the origin or subject of the rule that it breaks: a section or figure of the Raft paper, a section of
+ *     the thesis, a fence rule or a topic
+ * @param breaks the consequence, in one sentence
+ * @param bug the patches that introduce the bug
+ * @param expected the invariants or test, any one of which must catch it
+ * @param unitTest the unit test that catches it ({@code package.Class#method}), or null if the simulator does
+ * @param faults the comma-separated names of the allowed faults, or empty for the default set
+ * @param from the first seed to try
+ * @param groups the number of groups in each run
  */
 record Mutant(
         String name,
@@ -31,7 +32,7 @@ record Mutant(
         return new Mutant(name, source, breaks, List.of(), List.of(), null, "", 1, 1);
     }
 
-    /** Replaces this snippet, which stands in the file exactly once. */
+    /** Replaces a snippet that must occur exactly once in the file. */
     Mutant patch(String file, String from, String to) {
         return new Mutant(
                 name,
@@ -54,17 +55,17 @@ record Mutant(
         return new Mutant(name, source, breaks, bug, List.of(simple), test, faults, from, groups);
     }
 
-    /** Only in worlds that may have these faults, and no others. */
+    /** Allows only these faults. */
     Mutant inWorldsWith(String... names) {
         return new Mutant(name, source, breaks, bug, expected, unitTest, String.join(",", names), from, groups);
     }
 
-    /** Worlds that show it are rare: search from here. */
+    /** Starts the search at this seed, for a bug that few runs expose. */
     Mutant from(long seed) {
         return new Mutant(name, source, breaks, bug, expected, unitTest, faults, seed, groups);
     }
 
-    /** Worlds of one group cannot show it. */
+    /** Runs several groups, for a bug that one group cannot expose. */
     Mutant amongGroups(int count) {
         return new Mutant(name, source, breaks, bug, expected, unitTest, faults, from, count);
     }

@@ -7,9 +7,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Prints a table of the mutants: on which seed MutantsIT finds each mutant, or with more than one search how many seeds
- * it takes, the median over searches from different first seeds. Arguments: the first mutant's number, how many
- * mutants, the most seeds for each, and how many searches; all of them, and one search, by default.
+ * Prints a table of the mutants with the seed at which MutantsIT catches each. With several searches from different
+ * first seeds, it prints the median number of seeds needed instead.
+ *
+ * <p>The optional arguments are the first row, the number of rows, the seed limit per search and the number of
+ * searches. The default is one search for every mutant.
  */
 final class MutantTable {
     private static final long APART = 100_000;
@@ -43,7 +45,7 @@ final class MutantTable {
             long seed = runs == 1 ? hunt.seed() : hunt.seeds();
             seeds.add(finding == null ? SURVIVED : seed);
             if (finding != null) {
-                by.add((mutant.isCaughtBy(finding) ? "" : "not foretold: ") + "`" + finding.by() + "`");
+                by.add((mutant.isCaughtBy(finding) ? "" : "unexpected: ") + "`" + finding.by() + "`");
             }
         }
         Collections.sort(seeds);

@@ -3,7 +3,7 @@ package io.murmuration.testkit.mutants;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All bugs that are planted. */
+/** Lists all mutants. */
 final class Mutants {
     private Mutants() {}
 

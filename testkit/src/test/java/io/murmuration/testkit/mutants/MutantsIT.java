@@ -10,7 +10,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Plants each bug, and demands that what was named beforehand finds it, on a seed that the unmutated code passes. */
+/**
+ * Plants each bug and requires that an expected invariant or test catches it, on a seed that the unpatched code passes.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 final class MutantsIT {
@@ -25,7 +27,7 @@ final class MutantsIT {
 
         Finding finding = hunt.finding();
         assertThat(finding)
-                .as("The mutant survived %d seeds from %d on: %s", hunt.seeds(), mutant.from(), mutant.breaks())
+                .as("The mutant survived %d seeds starting at %d: %s", hunt.seeds(), mutant.from(), mutant.breaks())
                 .isNotNull();
         assertThat(mutant.expected())
                 .as("Seed %d found %s", hunt.seed(), finding)

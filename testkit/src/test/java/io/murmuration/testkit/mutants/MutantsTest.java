@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What {@link MutantsIT} needs minutes to find out. */
+/**
+ * Checks that every patch still applies and that the documented counts are current, without the slow {@link MutantsIT}.
+ */
 final class MutantsTest {
     @ParameterizedTest
     @MethodSource("io.murmuration.testkit.mutants.Mutants#all")

@@ -2,7 +2,7 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** Bugs of Store, Machine and Gateway, and of founding. */
+/** Bugs in Store, Machine, Gateway and bootstrap. */
 final class OtherMutants {
     private static final String SESSIONS = "core/apply/Sessions.java";
     private static final String COMMANDS = "core/client/CommandTracker.java";
@@ -12,30 +12,42 @@ final class OtherMutants {
 
     static List<Mutant> store() {
         return List.of(
-                Mutant.of("recovered without a sync", "recovery", "what the last process wrote is taken for durable")
+                Mutant.of(
+                                "recovered without an fsync",
+                                "recovery",
+                                "the previous process's unsynced writes count as durable")
                         .patch("testkit/sim/node/SimDisk.java", "synced = count(); prefix", "prefix")
                         .caughtBy("NEVER_FORGETS", "BALLOT_FIRST"),
-                Mutant.of("written said before the sync", "durability", "the Store acknowledges what a crash can lose")
+                Mutant.of(
+                                "write acknowledged before the fsync",
+                                "durability",
+                                "the Store acknowledges records that a crash can lose")
                         .patch(
                                 "testkit/sim/node/SimStore.java",
                                 "disk.write(write, node.lifeOf(ActorKind.STORE));",
                                 "acknowledge(write.owner(), write.sequence());"
                                         + " disk.write(write, node.lifeOf(ActorKind.STORE));")
                         .caughtBy("BALLOT_FIRST", "ACKNOWLEDGED_IS_DURABLE"),
-                Mutant.of("truncation lost in replay", "journal replay", "replay appends where the journal replaces")
+                Mutant.of(
+                                "truncation lost in replay",
+                                "journal replay",
+                                "replay appends entries that should replace earlier ones")
                         .patch(
                                 "core/model/Replay.java",
                                 "entries.subList((int) Math.max(0, from - first()), entries.size()).clear();",
                                 "")
                         .from(30)
                         .caughtBy("CORE: The journal holds entry", "NEVER_FORGETS"),
-                Mutant.of("everybody founds", "bootstrap", "each node that has heard from all founds a group")
+                Mutant.of("every initial member bootstraps", "bootstrap", "several nodes each create the group")
                         .patch(
                                 "core/founding/Founding.java",
                                 "this.founds = mayFound && first;",
                                 "this.founds = mayFound;")
                         .caughtBy("FOUNDED_ONCE"),
-                Mutant.of("empty is said too early", "bootstrap", "a node tells an incarnation that is not durable")
+                Mutant.of(
+                                "empty disk reported too early",
+                                "bootstrap",
+                                "a node sends an incarnation that is not durable")
                         .patch(
                                 "core/founding/Founding.java",
                                 "return inFlight == null ? List.of(new Send(to, new Empty(self.incarnation())))"
@@ -48,16 +60,19 @@ final class OtherMutants {
 
     static List<Mutant> machine() {
         return List.of(
-                Mutant.of("time is the node's own", "log time", "who answers is a millisecond ahead")
+                Mutant.of(
+                                "log time differs between nodes",
+                                "log time",
+                                "the replying node's log time is a millisecond ahead")
                         .patch(
                                 "core/apply/AppliedState.java",
                                 "LogTime now = time.at(entry.timeMillis());",
                                 "LogTime now = time.at(entry.timeMillis() + (answers == null ? 0 : 1));")
                         .caughtBy("LOG_TIME"),
-                Mutant.of("no dedupe", "§8, thesis 6.3", "a retried command takes effect again")
+                Mutant.of("no deduplication", "§8, thesis 6.3", "a retried command takes effect again")
                         .patch(SESSIONS, "return session.outcomes.get(proposed.serial());", "return null;")
                         .caughtBy("EXACTLY_ONCE"),
-                Mutant.of("newest answer to an older serial", "thesis 6.3", "one answer is remembered for each session")
+                Mutant.of("newest reply returned for an older command", "thesis 6.3", "a session caches only one reply")
                         .patch(
                                 SESSIONS,
                                 "return session.outcomes.get(proposed.serial());",
@@ -68,27 +83,30 @@ final class OtherMutants {
                         .from(40)
                         .caughtBy("TRUE_ANSWER", "REAL_TIME"),
                 Mutant.of(
-                                "serial below the lowest applied",
+                                "sequence number below the lowest applied",
                                 "sessions",
                                 "a late copy of an answered command takes effect again")
                         .patch(SESSIONS, "if (proposed.serial() < session.lowest) {", "if (proposed.serial() < 0) {")
                         .caughtByUnitTest("io.murmuration.core.apply.SessionsTest#neverAppliesASerialBelowTheLowest"),
                 Mutant.of(
-                                "unknown session applied as new",
+                                "unknown session treated as new",
                                 "thesis 6.3",
-                                "an expired session's retry is carried out again")
+                                "a retry in an expired session is applied again")
                         .patch(
                                 SESSIONS,
                                 "return new Outcome(proposed.serial(), 0, new Reply.SessionUnknown());",
                                 "return null;")
                         .caughtByUnitTest("io.murmuration.core.apply.SessionsTest#refusesAnUnknownSession"),
-                Mutant.of("log time runs backwards", "log time", "the clock of the leader is taken as it is")
+                Mutant.of("log time runs backwards", "log time", "the leader's clock is used even if it goes back")
                         .patch(TIME, "long later = Math.max(stamp, millis);", "long later = stamp;")
                         .caughtBy("CORE: time runs backwards"),
-                Mutant.of("log time leaps", "log time", "a clock that jumps expires everything at once")
+                Mutant.of("log time jumps", "log time", "a clock jump expires everything at once")
                         .patch(TIME, "Math.min(clock - clockMillis, STEP_MILLIS_MAX)", "clock - clockMillis")
                         .caughtBy("CORE: time leaps"),
-                Mutant.of("read without waiting for apply", "thesis 6.4", "a read overtakes what it must see")
+                Mutant.of(
+                                "read without waiting for apply",
+                                "thesis 6.4",
+                                "a read is served before its read index is applied")
                         .patch(
                                 "core/apply/PendingReads.java",
                                 "if (hasState && index <= appliedState.applied().index()) {",
@@ -98,16 +116,19 @@ final class OtherMutants {
 
     static List<Mutant> gateway() {
         return List.of(
-                Mutant.of("not applied, says who gave up", "honest outcomes", "a copy may be on its way, or in a log")
+                Mutant.of(
+                                "timeout reported as not applied",
+                                "command outcomes",
+                                "a copy of the command may be in flight or in a log")
                         .patch(
                                 COMMANDS,
                                 "if (command.copies.mayTakeEffect()) { unknown(command, now, \"no outcome",
                                 "if (command.batch != null) { unknown(command, now, \"no outcome")
                         .caughtBy("HONEST_OUTCOME"),
                 Mutant.of(
-                                "one refusal for all copies",
-                                "honest outcomes",
-                                "a copy that was refused speaks for those that were not")
+                                "one refusal counts for all copies",
+                                "command outcomes",
+                                "a command is reported as not applied while another copy is in flight")
                         .patch(
                                 "core/client/SentCopies.java",
                                 "open = LongStream.of(open).filter(other -> other != batch).toArray();",
@@ -115,9 +136,9 @@ final class OtherMutants {
                         .from(60)
                         .caughtBy("HONEST_OUTCOME"),
                 Mutant.of(
-                                "session lost, so not applied",
+                                "lost session reported as not applied",
                                 "thesis 6.3",
-                                "what left in a lost session is said to be gone")
+                                "a command sent in a lost session may have been applied")
                         .patch(
                                 COMMANDS,
                                 "backlog.removeAll(); inFlight.releaseAll(); life",
@@ -131,43 +152,43 @@ final class OtherMutants {
                                 "io.murmuration.core.client.RenewalTest#saysUnknownOfWhatLeftInASessionThatHas"
                                         + "EndedAndWasNotAnswered"),
                 Mutant.of(
-                                "lowest ahead of what is open",
+                                "lowest sequence number skips pending commands",
                                 "sessions",
-                                "the Machine forgets what its caller still waits for")
+                                "the Machine evicts a reply that its client still awaits")
                         .patch(
                                 COMMANDS,
                                 "search.asking(); long lowest = backlog.lowestOr(nextSerial);",
                                 "search.asking(); long lowest = nextSerial;")
                         .caughtBy("LIVENESS"),
                 Mutant.of(
-                                "session of another life taken",
-                                "honest outcomes",
-                                "a late answer to a process that died opens a session")
+                                "session of another Gateway instance accepted",
+                                "command outcomes",
+                                "a late reply to a dead process opens a session")
                         .patch(
                                 COMMANDS,
                                 "if (!opened.life().equals(life) || (session != 0 && !renewedBy(opened, now))) {",
                                 "if (session != 0) {")
                         .caughtBy("TRUE_ANSWER", "LIVENESS"),
                 Mutant.of(
-                                "outcome of another life taken",
-                                "honest outcomes",
-                                "a serial is answered with what its namesake did")
+                                "outcome for another Gateway instance accepted",
+                                "command outcomes",
+                                "a command gets the reply of an older one with the same sequence number")
                         .patch(
                                 COMMANDS,
                                 "if (!outcomes.life().equals(life) || session == 0 || outcomes.session() != session) {",
                                 "if (session == 0) {")
                         .caughtBy("TRUE_ANSWER", "REAL_TIME"),
                 Mutant.of(
-                                "refusal of another life taken",
-                                "honest outcomes",
-                                "a late refusal speaks for a copy that was not refused")
+                                "refusal for another Gateway instance accepted",
+                                "command outcomes",
+                                "a late refusal counts for a copy that was not refused")
                         .patch(COMMANDS, "if (!refused.life().equals(life)) {", "if (refused.serials() == null) {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.client.CommandTrackerTest#ignoresAnswersToAnotherLifeOrSession"),
                 Mutant.of(
-                                "read shares an index asked for before it",
+                                "read shares an earlier read index",
                                 "reads",
-                                "a read is confirmed by a message that left before it came")
+                                "a read is confirmed by a request sent before it arrived")
                         .patch(
                                 "core/client/ReadTracker.java",
                                 "if (read.firstRound == NOT_ASKED || read.firstRound > ready.id()) {",

@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One change of a source file. White space counts as white space, whatever it is, so that formatting moves nothing.
+ * A text replacement in a source file. Any run of whitespace matches any other, so reformatting does not break a patch.
  *
- * @param file the file, below {@code io/murmuration} of a module's sources
- * @param from what stands there exactly once
- * @param to what stands there instead
+ * @param file the path below {@code io/murmuration} in a module's sources
+ * @param from the text to replace, which must occur exactly once
+ * @param to the replacement
  */
 record Patch(String file, String from, String to) {
     String applyTo(String source) {
@@ -19,8 +19,9 @@ record Patch(String file, String from, String to) {
         Matcher matcher = Pattern.compile(spaced).matcher(source);
         long found = matcher.results().count();
         if (found != 1) {
-            throw new IllegalStateException("The code that this mutant changes has moved: " + file + " holds \"" + from
-                    + "\" " + found + " times instead of once. Plant the same bug where that rule stands now.");
+            throw new IllegalStateException(
+                    "The code that this mutant changes has moved: " + file + " contains \"" + from + "\" " + found
+                            + " times instead of once. Update the patch to plant the same bug in the current code.");
         }
         return matcher.reset().replaceFirst(Matcher.quoteReplacement(to));
     }

@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.slf4j.Logger;
 
 /**
- * The cores and the simulator with some sources changed: compiled aside in memory, and loaded by a class loader of
- * their own that asks itself first. Nothing of it touches what was built.
+ * Compiles patched sources in memory, and loads them with the cores and the simulator in a separate, child-first class
+ * loader. The build's output is not modified.
  */
 final class PatchedCode {
     static final Path MODULES = modules();
@@ -62,7 +62,7 @@ final class PatchedCode {
         this.loader = new Loader(changed);
     }
 
-    /** The files that are changed, and what stands in them then. */
+    /** Returns the patched text of each affected file. */
     static Map<Path, String> patched(List<Patch> patches) {
         Map<Path, String> texts = new LinkedHashMap<>();
         for (Patch patch : patches) {
@@ -78,7 +78,7 @@ final class PatchedCode {
                     .getDeclaredConstructor(String.class, int.class)
                     .newInstance(faults, groups);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("The simulator cannot be loaded anew.", e);
+            throw new IllegalStateException("The simulator cannot be loaded in the mutant's class loader.", e);
         }
     }
 
@@ -94,14 +94,14 @@ final class PatchedCode {
     // ---- sources
 
     private static Path modules() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.isDirectory(folder.resolve("framework").resolve(MAIN))) {
-            folder = folder.getParent();
-            if (folder == null) {
-                throw new IllegalStateException("Run this below the folder of the sources.");
+        Path directory = Path.of("").toAbsolutePath();
+        while (!Files.isDirectory(directory.resolve("framework").resolve(MAIN))) {
+            directory = directory.getParent();
+            if (directory == null) {
+                throw new IllegalStateException("Run this from a directory inside the repository.");
             }
         }
-        return folder;
+        return directory;
     }
 
     private static Path source(String file) {
@@ -110,8 +110,8 @@ final class PatchedCode {
                 ? framework
                 : MODULES.resolve("testkit").resolve(MAIN).resolve(file);
         if (!Files.exists(found)) {
-            throw new IllegalStateException(
-                    "The file " + file + " is gone. Plant the same bug where its rules stand now.");
+            throw new IllegalStateException("The file " + file
+                    + " does not exist. Update the patch to plant the same bug in the current code.");
         }
         return found;
     }
@@ -124,7 +124,7 @@ final class PatchedCode {
         }
     }
 
-    /** Where a test class stands; what it uses beside it is found by the compiler. */
+    /** The source file of a test class. The compiler finds its helpers on the source path. */
     private static Path test(String unitTest) {
         int hash = unitTest.indexOf('#');
         return TESTS.resolve(unitTest.substring(0, hash).replace('.', '/') + ".java");
@@ -149,15 +149,15 @@ final class PatchedCode {
     private static Map<String, byte[]> compile(List<JavaFileObject> sources) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
-            throw new IllegalStateException("Mutants are compiled: run them on a JDK.");
+            throw new IllegalStateException("Mutants need the Java compiler. Run them on a JDK.");
         }
-        StringWriter complaints = new StringWriter();
+        StringWriter diagnostics = new StringWriter();
         List<String> options = List.of(
                 "-classpath", classPath(), "-sourcepath", TESTS.toString(), "-proc:none", "-nowarn", "-Xlint:none");
         try (Output output = new Output(compiler.getStandardFileManager(null, null, null))) {
-            if (!compiler.getTask(complaints, output, null, options, null, sources)
+            if (!compiler.getTask(diagnostics, output, null, options, null, sources)
                     .call()) {
-                throw new IllegalStateException("This mutant does not compile:\n" + complaints);
+                throw new IllegalStateException("This mutant does not compile:\n" + diagnostics);
             }
             return output.classes();
         } catch (IOException e) {
@@ -165,7 +165,7 @@ final class PatchedCode {
         }
     }
 
-    /** Where the classes come from that are compiled against. */
+    /** The class path for compiling the patched sources. */
     private static String classPath() {
         return Stream.of(
                         ReplicatedLog.class,

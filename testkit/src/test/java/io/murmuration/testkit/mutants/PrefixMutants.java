@@ -2,7 +2,7 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** Bugs of the prefix of the log: how it is dropped, what takes its place, and from where a replica goes on. */
+/** Bugs in log compaction, snapshot installation and recovery. */
 final class PrefixMutants {
     private static final String PREFIX = "core/log/CompactedPrefix.java";
     private static final String STATE = "core/log/LogState.java";
@@ -17,16 +17,16 @@ final class PrefixMutants {
 
     static List<Mutant> dropping() {
         return List.of(
-                Mutant.of("base passes the snapshot", "§7", "entries go that no snapshot includes")
+                Mutant.of("log compacted beyond the snapshot", "§7", "entries that no snapshot includes are deleted")
                         .patch(
                                 PREFIX,
                                 "tail.indexBefore(index, tailBytes)",
                                 "tail.indexBefore(state.commit(), tailBytes)")
                         .caughtBy("SNAPSHOT_FIRST"),
                 Mutant.of(
-                                "drops what is not known to be committed",
+                                "compaction beyond the known commit index",
                                 "recovery",
-                                "the base passes the commit index while the Machine has not started yet")
+                                "the base passes the commit index before the Machine has started")
                         .patch(
                                 PREFIX,
                                 "if (newest == null || newest.last().index()"
@@ -34,24 +34,30 @@ final class PrefixMutants {
                                 "if (newest == null) {")
                         .caughtByUnitTest(DROPPING + "dropsNothingThatIsNotKnownToBeCommitted"),
                 Mutant.of(
-                                "members of the base are those of the end",
+                                "latest configuration stored in the base",
                                 "membership",
-                                "the base names members that came into force behind it")
+                                "the base names a configuration that took effect after it")
                         .patch(
                                 PREFIX,
                                 "base(tail.id(target), state.membersAt(target))",
                                 "base(tail.id(target), state.members())")
                         .caughtByUnitTest(DROPPING + "theBaseNamesTheMembersInForceThere"),
-                Mutant.of("pin ignored", "snapshot transfer", "the log goes on without a follower that is pulling")
-                        .patch("core/log/Leader.java", "return replication.pin(now);", "return Prefix.NO_PIN;")
+                Mutant.of(
+                                "pin ignored",
+                                "snapshot transfer",
+                                "the leader compacts entries that a downloading follower still needs")
+                        .patch("core/log/Leader.java", "return replication.pin(now);", "return CompactedPrefix.NO_PIN;")
                         .caughtByUnitTest(DROPPING + "keepsTheLogBehindASnapshotThatIsBeingPulled"),
-                Mutant.of("covered before the record is durable", "snapshot contents", "older snapshots go too early")
+                Mutant.of(
+                                "snapshots released before the base is durable",
+                                "compaction",
+                                "older snapshots are deleted too early")
                         .patch(PREFIX, "if (covering > 0 && sequence >= coveringSequence) {", "if (covering > 0) {")
                         .caughtByUnitTest(DROPPING + "olderSnapshotsAreNeededUntilTheRecordIsDurable"),
                 Mutant.of(
-                                "offer of a snapshot older than the base",
+                                "snapshot older than the base offered",
                                 "§7",
-                                "a follower pulls what does not reach the leader's log")
+                                "a follower downloads a snapshot that ends before the leader's log begins")
                         .patch(
                                 REPLICATION,
                                 "if (snapshot != null"
@@ -61,7 +67,7 @@ final class PrefixMutants {
                 Mutant.of(
                                 "offer acknowledged before the log is durable",
                                 "durability",
-                                "a follower that needs no snapshot says that it holds what it has only in memory")
+                                "a follower that needs no snapshot acknowledges entries that are only in memory")
                         .patch(
                                 "core/log/Follower.java",
                                 "long matched = Math.min(commit, state.durability().durable());",
@@ -71,7 +77,7 @@ final class PrefixMutants {
 
     static List<Mutant> installing() {
         return List.of(
-                Mutant.of("suffix kept although the terms differ", "§7", "entries of another history stay")
+                Mutant.of("suffix kept although the terms differ", "§7", "entries from another history are kept")
                         .patch(
                                 PREFIX,
                                 "boolean follows = state.tail().holds(coming.last());",
@@ -80,16 +86,19 @@ final class PrefixMutants {
                 Mutant.of(
                                 "suffix dropped although it matches",
                                 "§7",
-                                "entries that were acknowledged behind the snapshot are lost")
+                                "acknowledged entries after the snapshot are lost")
                         .patch(
                                 PREFIX,
                                 "EntryId kept = follows && end.index() > coming.last().index() ? end : null;",
                                 "EntryId kept = follows && end.index() < 0 ? end : null;")
                         .caughtByUnitTest(INSTALLING + "keepsWhatFollowsTheSnapshotIfTheLogHoldsItsLastEntry"),
-                Mutant.of("commit not raised by a snapshot", "§7", "the commit index stays behind the base")
+                Mutant.of("commit index not raised by a snapshot", "§7", "the commit index stays below the base")
                         .patch(STATE, "commit = last.index(); applyWindow.suspend();", "applyWindow.suspend();")
                         .caughtBy("APPLIED_NEVER_FALLS", "CORE"),
-                Mutant.of("Machine fed before it is restored", "applying", "entries overtake the snapshot")
+                Mutant.of(
+                                "entries sent to the Machine before it is restored",
+                                "applying",
+                                "entries overtake the snapshot")
                         .patch(
                                 STATE,
                                 "applyWindow.suspend();",
@@ -97,14 +106,17 @@ final class PrefixMutants {
                         .patch("core/log/ApplyWindow.java", "if (ready) { throw", "if (ready && index != fed) { throw")
                         .from(20)
                         .caughtBy("CORE: cannot follow", "CORE: has started twice"),
-                Mutant.of("restored before the record is durable", "§7", "the Machine is ahead of what a crash leaves")
+                Mutant.of(
+                                "restored before the record is durable",
+                                "§7",
+                                "the Machine is ahead of what would survive a crash")
                         .patch(
                                 PREFIX,
                                 "if (coming != null && sequence >= installingSequence) {",
                                 "if (coming != null) {")
                         .caughtByUnitTest(INSTALLING + "theStateIsReplacedOnlyWhenTheLogRestsOnTheSnapshotDurably"),
                 Mutant.of(
-                                "acknowledges behind a snapshot that is not durable",
+                                "snapshot acknowledged before it is durable",
                                 "figure 2",
                                 "a snapshot counts as a copy before its record is on disk")
                         .patch(
@@ -113,16 +125,22 @@ final class PrefixMutants {
                                 "durable = Math.max(snapshot, Math.min(durable, kept));")
                         .from(65)
                         .caughtBy("ACKNOWLEDGED_IS_DURABLE"),
-                Mutant.of("snapshot installed without the fence", "F1", "a term enters the log before its ballot")
+                Mutant.of(
+                                "snapshot installed without the fence",
+                                "fence rule F1",
+                                "an entry's term reaches the log before that term is durable")
                         .patch(PREFIX, "if (last.term() > fence) {", "if (last.term() < 0) {")
                         .caughtByUnitTest(INSTALLING + "aSnapshotOfALaterTermWaitsForTheFence"),
-                Mutant.of("a leader replaces its log", "§5.3", "a leader drops entries for a snapshot of another node")
+                Mutant.of(
+                                "leader installs a snapshot",
+                                "§5.3",
+                                "a leader replaces its entries with another node's snapshot")
                         .patch(
                                 PREFIX,
                                 "(last.index() > state.commit() ? leads : !restores(last))",
                                 "(last.index() <= state.commit() && !restores(last))")
                         .caughtByUnitTest(INSTALLING + "aLeaderReplacesNothing"),
-                Mutant.of("snapshot of the past installed", "applying", "a state replaces one that is ahead of it")
+                Mutant.of("older snapshot installed", "applying", "an older state replaces a newer one")
                         .patch(
                                 PREFIX,
                                 "if (!stateless || last.index() < state.tail().base().index()) {",
@@ -136,7 +154,7 @@ final class PrefixMutants {
                 Mutant.of(
                                 "snapshot ahead of the log not adopted",
                                 "recovery",
-                                "the Machine starts where the log does not go on")
+                                "the Machine starts at an index beyond the end of the log")
                         .patch(
                                 STARTING_POINT,
                                 "return adopted(journal, last, members);",
@@ -146,25 +164,31 @@ final class PrefixMutants {
                 Mutant.of(
                                 "snapshot adopted although the log covers it",
                                 "recovery",
-                                "what was acknowledged behind the snapshot is thrown away at a start")
+                                "acknowledged entries after the snapshot are discarded at startup")
                         .patch(STARTING_POINT, "if (covers(journal, last)) {", "if (last.equals(journal.base())) {")
                         .caughtBy("COMMITTED_IS_DURABLE", "LEADER_COMPLETENESS", "LIVENESS", "CORE"),
-                Mutant.of("starts anew when the state is lost", "recovery", "entries are folded into nothing")
+                Mutant.of(
+                                "lost state replaced by the initial state",
+                                "recovery",
+                                "entries after the base are applied to the initial state")
                         .patch(
                                 STARTING_POINT,
                                 "State state = base.equals(EntryId.NONE) ? State.INITIAL : State.LOST;",
                                 "State state = State.INITIAL;")
                         .caughtBy("CORE: The Machine starts at"),
-                Mutant.of("base without the ballot", "journal order", "deleted records take the vote with them")
+                Mutant.of(
+                                "base without the term and vote",
+                                "compaction",
+                                "the vote is deleted with the compacted records")
                         .patch(
                                 "core/model/LastBallot.java",
                                 "base.members(), last, base.last()",
                                 "base.members(), base.ballot(), base.last()")
                         .caughtBy("CORE: no ballot above", "NEVER_FORGETS", "TERM_NEVER_FALLS", "ONE_VOTE"),
                 Mutant.of(
-                                "replay compares what was kept",
+                                "replay re-evaluates the kept suffix",
                                 "snapshot installation",
-                                "what the entry at the base is decides anew whether the suffix stays")
+                                "replay discards a suffix that the installation kept")
                         .patch(
                                 "core/model/Replay.java",
                                 "if (kept == null) {",
@@ -172,7 +196,10 @@ final class PrefixMutants {
                                         + " if (kept == null || at < 0 || at >= entries.size()"
                                         + " || !entries.get(at).id().equals(base)) {")
                         .caughtByUnitTest(MODEL + "ReplayTest#replayDoesNotJudgeTheBaseOfAnInstalledSnapshotAnew"),
-                Mutant.of("journal deleted one record too far", "compaction", "a record goes that still counts")
+                Mutant.of(
+                                "one journal record too many deleted",
+                                "compaction",
+                                "a record that is still needed is deleted")
                         .patch(
                                 "core/model/JournalPrefix.java",
                                 "live == null ? sequence : Math.min(live.sequence(), sequence)) - 1;",

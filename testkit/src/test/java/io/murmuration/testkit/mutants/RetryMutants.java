@@ -38,14 +38,20 @@ final class RetryMutants {
 
     static List<Mutant> merging() {
         return List.of(
-                Mutant.of("merged retry refused too", "thesis 6.3", "no copy stands for an entry that takes effect")
+                Mutant.of(
+                                "merged retry also refused",
+                                "thesis 6.3",
+                                "a command that takes effect is reported as not applied")
                         .patch(
                                 "core/log/Proposals.java",
                                 "String own = state.self().node();",
                                 "String own = state.self().node(); replaced.put(message.batch(),"
                                         + " replaced.values().stream().flatMap(List::stream).toList());")
                         .caughtBy("HONEST_OUTCOME", "EXACTLY_ONCE"),
-                Mutant.of("retry merged across terms", "thesis 6.3", "a retry is merged into a copy that is gone")
+                Mutant.of(
+                                "retry merged across terms",
+                                "thesis 6.3",
+                                "a retry is merged into a copy that no longer exists")
                         .patch("core/log/Proposals.java", "uncommitted.clear();", "")
                         .caughtByUnitTest("io.murmuration.core.log.ProposalRetryTest#logsARetryInALaterTerm"));
     }

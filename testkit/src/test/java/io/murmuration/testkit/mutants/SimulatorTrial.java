@@ -8,10 +8,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs one seed in the simulator: three nodes or five, one group or as many as are asked for. Each mutant loads a class
- * of its own of it.
- */
+/** Runs one seed in the simulator, with three or five nodes. Each mutant loads its own copy of this class. */
 public final class SimulatorTrial implements Trial {
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final Duration LASTING = Duration.ofSeconds(4);
@@ -22,8 +19,8 @@ public final class SimulatorTrial implements Trial {
     /**
      * Called by reflection, from another class loader.
      *
-     * @param faults by name, with commas between; empty for all but what tries leadership
-     * @param groups how many run on the same nodes
+     * @param faults the comma-separated fault names, or empty for {@code LOSS} through {@code HAND_OVER}
+     * @param groups the number of groups on the same nodes
      */
     public SimulatorTrial(String faults, int groups) {
         this.faults = faults.isEmpty()

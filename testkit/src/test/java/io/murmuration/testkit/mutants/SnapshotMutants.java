@@ -2,11 +2,11 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** Bugs of Snapshots: what is kept, served, and pulled from others. */
+/** Bugs in saving, serving and downloading snapshots. */
 final class SnapshotMutants {
     private static final String SNAPSHOTS = "core/snapshot/Snapshots.java";
-    private static final String INTAKE = "core/snapshot/SnapshotReceiver.java";
-    private static final String PULL = "core/snapshot/SnapshotDownload.java";
+    private static final String RECEIVER = "core/snapshot/SnapshotReceiver.java";
+    private static final String DOWNLOAD = "core/snapshot/SnapshotDownload.java";
 
     private static final String TESTS = "io.murmuration.core.snapshot.SnapshotsTest#";
 
@@ -15,9 +15,9 @@ final class SnapshotMutants {
     static List<Mutant> keeping() {
         return List.of(
                 Mutant.of(
-                                "Log may drop before the snapshot is saved",
+                                "log compacted before the snapshot is saved",
                                 "§7",
-                                "a crash finds neither the entries nor the snapshot")
+                                "a crash loses both the entries and the snapshot")
                         .patch(
                                 SNAPSHOTS,
                                 "saves.add(new SaveQueue.Job(last, bytes, checksum, false));",
@@ -26,30 +26,30 @@ final class SnapshotMutants {
                                         + " checksum), last, bytes.size())));")
                         .caughtBy("SNAPSHOT_FIRST"),
                 Mutant.of(
-                                "Log may install before the snapshot is saved",
+                                "snapshot installed before it is saved",
                                 "snapshots",
-                                "the log rests on a snapshot that a crash takes away")
+                                "the log depends on a snapshot that a crash can lose")
                         .patch(
                                 SNAPSHOTS,
                                 "saves.add(job); saveNext();",
                                 "saves.add(job); saveNext(); receiver.stored();")
                         .caughtBy("SNAPSHOT_FIRST"),
                 Mutant.of(
-                                "older snapshot deleted before it is covered",
-                                "snapshot contents",
-                                "nothing is left if the newest is bad")
+                                "older snapshot deleted too early",
+                                "snapshot retention",
+                                "no snapshot is left if the newest is corrupt")
                         .patch(SNAPSHOTS, "if (index < covered) {", "if (true) { covered = Math.max(covered, index);")
                         .caughtByUnitTest(TESTS + "deletesOldOnesOnlyOnceTheLogCoversANewerOneThatIsDurable"),
                 Mutant.of(
-                                "newest deleted",
-                                "snapshot contents",
-                                "what the log covers goes although nothing newer is durable")
+                                "newest snapshot deleted",
+                                "snapshot retention",
+                                "a snapshot is deleted although no newer one is durable")
                         .patch(SNAPSHOTS, "Math.min(covered, newest.id().index())", "covered + 1")
                         .caughtByUnitTest(TESTS + "deletesOldOnesOnlyOnceTheLogCoversANewerOneThatIsDurable"),
-                Mutant.of("Machine not told of a failure", "snapshots", "no other snapshot is ever taken")
+                Mutant.of("Machine not notified of a failed snapshot", "snapshots", "no further snapshot is taken")
                         .patch(SNAPSHOTS, "takeEnded(index, false);", "")
                         .caughtByUnitTest(TESTS + "letsTheMachineGoOnWhenItsSnapshotFails"),
-                Mutant.of("saved over a durable one", "snapshots", "a failure would delete what is durable")
+                Mutant.of("durable snapshot overwritten", "snapshots", "a failed save would delete a durable snapshot")
                         .patch(
                                 SNAPSHOTS,
                                 "if (!holds(index)) { out.emit(new Effect.Save",
@@ -57,9 +57,9 @@ final class SnapshotMutants {
                         .patch(SNAPSHOTS, "return; } durable(saves.ended(index)); }", "return; } }")
                         .caughtByUnitTest(TESTS + "savesNothingAtAnIndexThatItHoldsAlready"),
                 Mutant.of(
-                                "served although it is not the newest",
+                                "outdated snapshot served",
                                 "snapshot transfer",
-                                "what was deleted is answered with silence")
+                                "a request for a deleted snapshot gets no reply")
                         .patch(
                                 "core/snapshot/SnapshotSender.java",
                                 "if (!id.equals(loading) && (newest == null || !id.equals(newest.id()))) {",
@@ -73,71 +73,83 @@ final class SnapshotMutants {
                 Mutant.of(
                                 "chunks of two snapshots mixed",
                                 "snapshot transfer",
-                                "a piece of another snapshot is taken for the next")
-                        .patch(PULL, "&& held.id().equals(chunk.id())", "")
-                        .caughtByUnitTest(TESTS + "ignoresLateDoubledAndForeignChunks"),
-                Mutant.of("chunk taken twice", "snapshot transfer", "a doubled piece is taken for the next")
-                        .patch(PULL, "&& chunk.offset() == received", "")
+                                "a chunk of another snapshot is accepted as the next one")
+                        .patch(DOWNLOAD, "&& held.id().equals(chunk.id())", "")
                         .caughtByUnitTest(TESTS + "ignoresLateDoubledAndForeignChunks"),
                 Mutant.of(
-                                "chunk taken twice and checksum not compared",
+                                "duplicate chunk accepted",
                                 "snapshot transfer",
-                                "a state is made of bytes at wrong places")
-                        .patch(PULL, "&& chunk.offset() == received", "")
+                                "a duplicate chunk is accepted as the next one")
+                        .patch(DOWNLOAD, "&& chunk.offset() == received", "")
+                        .caughtByUnitTest(TESTS + "ignoresLateDoubledAndForeignChunks"),
+                Mutant.of(
+                                "duplicate chunk accepted and checksum ignored",
+                                "snapshot transfer",
+                                "a state is decoded from misplaced bytes")
+                        .patch(DOWNLOAD, "&& chunk.offset() == received", "")
                         .patch(
-                                PULL,
+                                DOWNLOAD,
                                 "return end <= held.size() && chunk.last() == (end == held.size());",
                                 "return end" + " <= held.size();")
-                        .patch(INTAKE, "} else if (current.intact()) {", "} else if (current.complete()) {")
+                        .patch(RECEIVER, "} else if (current.intact()) {", "} else if (current.complete()) {")
                         .caughtByUnitTest(
                                 "io.murmuration.core.snapshot.SnapshotsWalkTest#endsWithTheRightBytesAndNeverMixes"),
-                Mutant.of("checksum not compared", "snapshots", "a damaged snapshot is installed")
-                        .patch(INTAKE, "} else if (current.intact()) {", "} else if (current.complete()) {")
+                Mutant.of("checksum ignored", "snapshots", "a corrupt snapshot is installed")
+                        .patch(RECEIVER, "} else if (current.intact()) {", "} else if (current.complete()) {")
                         .caughtByUnitTest(TESTS + "throwsAwayWhatHasAWrongChecksum"),
-                Mutant.of("resumes at the beginning", "snapshots", "what has come is asked for again and again")
+                Mutant.of(
+                                "download restarts from offset 0",
+                                "snapshot transfer",
+                                "received chunks are requested repeatedly")
                         .patch(
-                                INTAKE,
+                                RECEIVER,
                                 "new SnapshotPull(current.id(), current.received())",
                                 "new SnapshotPull(current.id(), 0)")
                         .from(70)
                         .caughtBy("LIVENESS"),
-                Mutant.of("what is lost is not asked for again", "snapshots", "a pull ends with a lost message")
+                Mutant.of("lost chunk not requested again", "snapshot transfer", "one lost message stalls a download")
                         .patch(
-                                INTAKE,
+                                RECEIVER,
                                 "} else if (Deadline.due(current.askAgainAt(), now)) {",
                                 "} else if (Deadline.due(current.askAgainAt(), now) && current.received() < 0) {")
                         .caughtByUnitTest(TESTS + "asksAgainAtItsOffsetWhenNothingComesAndWaitsLongerEachTime"),
                 Mutant.of(
-                                "newer offer interrupts a pull",
+                                "newer offer interrupts a download",
                                 "snapshot transfer",
-                                "a busy leader's snapshots chase each other")
+                                "a download from a busy leader never completes")
                         .patch(
-                                INTAKE,
+                                RECEIVER,
                                 "if (offer.id().holder().node().equals(self.node()) || busy(now)) {",
                                 "if (offer.id().holder().node().equals(self.node())) {")
                         .caughtByUnitTest(TESTS + "ignoresOtherOffersWhileItMakesProgress"),
-                Mutant.of("gone is not heard", "snapshot transfer", "a follower waits for a snapshot that was deleted")
+                Mutant.of(
+                                "notice of a deleted snapshot ignored",
+                                "snapshot transfer",
+                                "a follower waits for a snapshot that was deleted")
                         .patch(
-                                INTAKE,
+                                RECEIVER,
                                 "if (current == null || current.phase() != SnapshotDownload.Phase.BYTES",
                                 "if (current == null || current.received() >= 0")
                         .caughtByUnitTest(TESTS + "startsAnewAtZeroWhenTheHolderNoLongerHasIt"),
-                Mutant.of("decoded is not what was offered", "snapshots", "another entry than offered is believed")
-                        .patch(INTAKE, "if (!last.equals(held.last())) {", "if (last.index() < 0) {")
+                Mutant.of(
+                                "decoded snapshot not checked against the offer",
+                                "snapshots",
+                                "a snapshot with a different last entry is accepted")
+                        .patch(RECEIVER, "if (!last.equals(held.last())) {", "if (last.index() < 0) {")
                         .caughtByUnitTest(TESTS + "refusesWhatDecodesToAnotherEntryThanOffered"),
                 Mutant.of(
-                                "seed that does not reach",
+                                "replacement state too old",
                                 "recovery",
-                                "a state is taken that the log does not go on" + " from")
+                                "a replica accepts a state that ends before its log begins")
                         .patch(
                                 SNAPSHOTS,
                                 "if (requester != null && held.snapshot().id().index() >= requester.index()) {",
                                 "if (requester != null) {")
                         .caughtByUnitTest(TESTS + "asksTheOthersInTurnForAStateUntilOneIsInstalled"),
                 Mutant.of(
-                                "nobody takes one for who has none",
+                                "no snapshot taken for a replica without a state",
                                 "recovery",
-                                "a replica without a state waits" + " for the next snapshot")
+                                "the replica waits for the next regular snapshot")
                         .patch(
                                 SNAPSHOTS,
                                 "tookForOthersAt = now; out.emit(new Effect.TakeNow());",

@@ -2,13 +2,13 @@ package io.murmuration.testkit.mutants;
 
 import org.jspecify.annotations.Nullable;
 
-/** A way to find out about a mutant. */
+/** An attempt to catch a mutant. */
 public interface Trial {
     /**
-     * Tries once.
+     * Runs the trial once.
      *
-     * @param seed decides all that is left to chance
-     * @return what was found, or null if all held
+     * @param seed determines every random choice
+     * @return the failure, or null if all checks passed
      */
     @Nullable
     Finding run(long seed);

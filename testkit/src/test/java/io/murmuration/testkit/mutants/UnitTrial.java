@@ -5,7 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one named unit test of the framework against changed code: for what a simulation of its faults cannot see. */
+/** Runs one unit test of the framework against patched code, for bugs that the simulator does not find reliably. */
 final class UnitTrial implements Trial {
     private final Class<?> type;
     private final String method;

@@ -34,16 +34,16 @@ final class UpgradeMutants {
                         .caughtByUnitTest(
                                 "io.murmuration.core.log.FeatureActivationTest#ignoresAConfirmationOfAnEarlierRound"),
                 Mutant.of(
-                                "logs ahead of the level",
+                                "command logged before its level is active",
                                 "feature levels",
-                                "an older build meets a command that it cannot read")
+                                "an older build receives a command that it cannot read")
                         .patch("core/log/Leader.java", "if (!isActive(command) || ", "if (")
                         .inWorldsWith(UPGRADES)
                         .caughtBy("FEATURE_LEVEL"),
                 Mutant.of(
-                                "a change of members drops the level",
+                                "membership change resets the level",
                                 "feature levels",
-                                "an activated group is opened to older builds")
+                                "an activated group admits older builds")
                         .patch(
                                 "core/model/Members.java",
                                 "new Members(voting, leaving, learning, orders, featureLevel, deleted)",
@@ -54,7 +54,7 @@ final class UpgradeMutants {
 
     static List<Mutant> pausing() {
         return List.of(
-                Mutant.of("folds while paused", "mutable states", "a snapshot holds commands that follow its index")
+                Mutant.of("folds while paused", "mutable states", "a snapshot includes commands after its index")
                         .patch(MACHINE, "        if (isPaused()) {", "        if (isPaused() && backlog.isEmpty()) {")
                         .inWorldsWith("MUTABLE_STATE", "SLOW_MAILBOX")
                         .caughtBy("STILL_STATE"),

@@ -1,5 +1,5 @@
 /**
- * Bugs that are planted one at a time, each of which the simulator must find: what finds no planted bug proves nothing.
+ * Mutation tests, which plant one bug at a time and check that the simulator or a unit test catches it.
  *
  * @see io.murmuration.testkit.mutants.MutantsIT
  */
