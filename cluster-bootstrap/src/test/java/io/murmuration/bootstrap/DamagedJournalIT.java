@@ -60,8 +60,7 @@ class DamagedJournalIT {
                             () -> result(replica.status()),
                             status -> status.role().equals("stopped"));
 
-            assertThat(down.why())
-                    .contains(segment.toString(), "at offset ", "stays down until the process restarts");
+            assertThat(down.why()).contains(segment.toString(), "at offset ", "stays down until the process restarts");
             assertThatThrownBy(() -> result(replica.ask(new Tally.Add("after"))))
                     .hasCauseInstanceOf(NotAppliedException.Closed.class)
                     .hasMessageContaining(segment.toString());

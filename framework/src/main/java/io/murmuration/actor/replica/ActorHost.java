@@ -1,6 +1,4 @@
 package io.murmuration.actor.replica;
-import org.slf4j.LoggerFactory;
-import java.util.function.Supplier;
 
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.GatewayMessage;
@@ -18,7 +16,9 @@ import io.murmuration.actor.transport.OutboundRoutes;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects the driver of one actor to the replica's other actors, the network and Pekko's timers. */
 final class ActorHost implements ReplicaHost {
@@ -33,7 +33,12 @@ final class ActorHost implements ReplicaHost {
     private final Consumer<Duration> timer;
 
     /** {@code timer} replaces the actor's wake-up timer with one of the given delay. */
-    ActorHost(ReplicaContext context, ReplicaRefs refs, Supplier<Logger> log, LongSupplier clock, Consumer<Duration> timer) {
+    ActorHost(
+            ReplicaContext context,
+            ReplicaRefs refs,
+            Supplier<Logger> log,
+            LongSupplier clock,
+            Consumer<Duration> timer) {
         this.replica = context.replica();
         this.routes = context.routes();
         this.refs = refs;
@@ -69,7 +74,8 @@ final class ActorHost implements ReplicaHost {
 
     @Override
     public void accepted(Wire wire) {
-        if (MESSAGES.isDebugEnabled()) { MESSAGES.debug(
+        if (MESSAGES.isDebugEnabled()) {
+            MESSAGES.debug(
                     "[{}/{}] received from={} message={}",
                     replica.group(),
                     replica.self().node(),

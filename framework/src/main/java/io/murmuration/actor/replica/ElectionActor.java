@@ -1,5 +1,4 @@
 package io.murmuration.actor.replica;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.ElectionMessage;
@@ -13,12 +12,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a replica's {@link ElectionDriver}. It drops all messages before its {@link ReplicaRefs}. If it fails, the group
@@ -36,7 +33,7 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
             OutboundRoutes routes, ActorContext<ElectionMessage> actor, TimerScheduler<ElectionMessage> timers) {
         this.routes = routes;
         this.actor = actor;
- actor.setLoggerName(ElectionActor.class);
+        actor.setLoggerName(ElectionActor.class);
         this.timers = timers;
     }
 
@@ -46,8 +43,8 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
 
     static Behavior<ElectionMessage> create(ReplicaContext context, LongSupplier clock, RandomGenerator random) {
         return Behaviors.receive((actor, message) -> message instanceof ReplicaRefs refs
-                ? Behaviors.withTimers(timers -> new ElectionActor(context.routes(), actor, timers)
-                        .start(context, refs, clock, random))
+                ? Behaviors.withTimers(timers ->
+                        new ElectionActor(context.routes(), actor, timers).start(context, refs, clock, random))
                 : Behaviors.same());
     }
 
@@ -59,7 +56,11 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
         Election core =
                 new Election(context.self(), settings, context.recovered().ballot(), random);
         ActorHost host = new ActorHost(
-                context, refs, actor::getLog, clock, delay -> timers.startSingleTimer(new ElectionMessage.Wake(), delay));
+                context,
+                refs,
+                actor::getLog,
+                clock,
+                delay -> timers.startSingleTimer(new ElectionMessage.Wake(), delay));
         ElectionDriver driver = new ElectionDriver(context.replica(), core, group.electionTimeout(), host, this);
         driver.start();
         return Behaviors.receiveMessage(message -> {

@@ -12,8 +12,6 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a replica's {@link LogDriver}. It drops all messages before its {@link ReplicaRefs}. If it fails, the group
@@ -50,11 +48,13 @@ public final class LogActor {
         }
         // Pekko keeps this behavior as long as the actor, so it must not hold entries that the core may drop.
         ReplicaContext lean = context.with(context.recovered().withoutEntries());
-        return Behaviors.setup(actor -> Behaviors.withTimers(timers -> Behaviors.receive(LogMessage.class).onMessage(ReplicaRefs.class, refs -> {
- actor.setLoggerName(LogActor.class);
+        return Behaviors.setup(actor -> Behaviors.withTimers(timers -> Behaviors.receive(LogMessage.class)
+                .onMessage(ReplicaRefs.class, refs -> {
+                    actor.setLoggerName(LogActor.class);
                     ActorHost host = new ActorHost(
                             lean,
-                            refs, actor::getLog,
+                            refs,
+                            actor::getLog,
                             System::nanoTime,
                             delay -> timers.startSingleTimer(new LogMessage.Wake(), delay));
                     return running(new LogDriver(lean.replica(), core, lean.memory(), host));

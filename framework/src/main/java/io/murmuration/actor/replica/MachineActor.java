@@ -7,8 +7,6 @@ import io.murmuration.core.apply.Machine;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a replica's {@link MachineDriver}. It drops all messages before its {@link ReplicaRefs}. If it fails, the group
@@ -24,8 +22,9 @@ public final class MachineActor {
 
     /** Creates the state machine of a replica. The actor owns the core from then on. */
     public static Behavior<MachineMessage> create(ReplicaContext context, Machine<?> core) {
-        return Behaviors.setup(actor -> Behaviors.receive(MachineMessage.class).onMessage(ReplicaRefs.class, refs -> {
- actor.setLoggerName(MachineActor.class);
+        return Behaviors.setup(actor -> Behaviors.receive(MachineMessage.class)
+                .onMessage(ReplicaRefs.class, refs -> {
+                    actor.setLoggerName(MachineActor.class);
                     ActorHost host = new ActorHost(context, refs, actor::getLog, System::nanoTime, delay -> {
                         throw new IllegalStateException("The state machine has no timer.");
                     });

@@ -20,6 +20,18 @@ final class MutantsTest {
     }
 
     @Test
+    void namesUnitTestsThatExist() {
+        for (Mutant mutant : Mutants.all()) {
+            String test = mutant.unitTest();
+            if (test != null) {
+                assertThat(PatchedCode.test(test))
+                        .content()
+                        .contains(" " + test.substring(test.indexOf('#') + 1) + "(");
+            }
+        }
+    }
+
+    @Test
     void thePageCountsThem() throws IOException {
         List<Mutant> all = Mutants.all();
         long simulated =

@@ -125,7 +125,7 @@ final class PatchedCode {
     }
 
     /** The source file of a test class. The compiler finds its helpers on the source path. */
-    private static Path test(String unitTest) {
+    static Path test(String unitTest) {
         int hash = unitTest.indexOf('#');
         return TESTS.resolve(unitTest.substring(0, hash).replace('.', '/') + ".java");
     }

@@ -42,7 +42,7 @@ public enum Invariant {
     STEADY_LEADER("A leader transfers leadership unprompted only after a stall."),
     GENTLE_RETIREMENT(
             "A leader that shuts down gracefully transfers leadership first, so the group is leaderless for at most"
-                    + " an election timeout (thesis 3.10)."),
+                    + " an election timeout, plus three fsyncs if the run delays those (thesis 3.10)."),
     OWN_GROUP("A group accepts no message, record or command of another group."),
     NEIGHBOURS_LIVE("Stopping a replica does not affect the other groups on its node."),
     WAKES("A quiescent replica wakes when a replica that it relies on stops."),

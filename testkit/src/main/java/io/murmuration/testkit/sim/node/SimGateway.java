@@ -126,7 +126,7 @@ final class SimGateway extends SimActor implements ClientDriver.Host {
                 .filter(Objects::nonNull)
                 .toList();
         toMachine(new MachineMessage.Read(query.index(), (state, applied) -> {
-            node.checkUnguarded(() -> asked.forEach(call -> serve(call, state, applied)));
+            FailedCheck.run(() -> asked.forEach(call -> serve(call, state, applied)));
             node.post(ActorKind.MACHINE, ActorKind.GATEWAY, done);
         }));
     }

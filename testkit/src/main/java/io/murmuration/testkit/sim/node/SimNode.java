@@ -14,7 +14,6 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.testkit.sim.Violation;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -49,7 +48,6 @@ public final class SimNode {
     private @Nullable SimReplica replica;
 
     private Startup startup;
-    private @Nullable Throwable failedCheck;
 
     /** Why the next replica of this process must halt or be erased. */
     private @Nullable Halt pendingHalt;
@@ -275,21 +273,11 @@ public final class SimNode {
         } else if (to == ActorKind.STORE) {
             store.write((StoreMessage.Write) message);
         } else {
-            running(replica).receive(to, message);
-        }
-        Throwable failure = failedCheck;
-        failedCheck = null;
-        if (failure != null) {
-            throw failure instanceof Violation violation ? violation : new AssertionError(failure);
-        }
-    }
-
-    /** Runs a check inside code whose failures production ignores. A failure is thrown at the end of the message. */
-    void checkUnguarded(Runnable check) {
-        try {
-            check.run();
-        } catch (RuntimeException | AssertionError failure) {
-            failedCheck = failedCheck == null ? failure : failedCheck;
+            try {
+                running(replica).receive(to, message);
+            } catch (FailedCheck failed) {
+                failed.rethrow();
+            }
         }
     }
 

@@ -185,7 +185,7 @@ final class SimulationTest {
                 .covering(Hash.class);
 
         assertThatThrownBy(() -> SimulatedCluster.of(bytes).faults().run((random, caller) -> new Hash(caller)))
-                .hasMessageContaining("The machine may be right: byte[] is compared by identity");
+                .hasMessageContaining("The state machine may be correct: byte[] is compared by identity");
     }
 
     @Test
@@ -196,7 +196,7 @@ final class SimulationTest {
                 .covering(Count.class);
 
         assertThatThrownBy(() -> SimulatedCluster.of(copied).faults().run((random, caller) -> new Count(caller)))
-                .hasMessageContaining("The machine may be right: byte[] is compared by identity");
+                .hasMessageContaining("The state machine may be correct: byte[] is compared by identity");
     }
 
     @Test

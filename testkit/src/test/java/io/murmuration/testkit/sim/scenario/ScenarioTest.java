@@ -98,7 +98,7 @@ final class ScenarioTest {
         String told = Scenario.run(script);
 
         assertThat(told)
-                .contains("VIOLATED NEVER_FORGETS", "must hold: What a journal says after a restart")
+                .contains("VIOLATED NEVER_FORGETS", "must hold: After a restart, a journal recovers")
                 .endsWith("status\n    (the script has stopped: an invariant was violated)\n");
     }
 
