@@ -479,6 +479,8 @@
           <configuration>
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
+            <!-- The internal packages. -->
+            <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.core.*:io.murmuration.testkit.sim.*</excludePackageNames>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <detectOfflineLinks>false</detectOfflineLinks>

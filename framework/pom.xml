@@ -119,27 +119,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <!-- The API, with the types of core.model that its signatures name. All other packages are internal. -->
-          <sourceFileIncludes>
-            <include>io/murmuration/*.java</include>
-            <include>io/murmuration/machine/*.java</include>
-            <include>io/murmuration/core/model/Blocks.java</include>
-            <include>io/murmuration/core/model/Codec.java</include>
-            <include>io/murmuration/core/model/Encoded.java</include>
-            <include>io/murmuration/core/model/EncodedState.java</include>
-            <include>io/murmuration/core/model/Encodings.java</include>
-            <include>io/murmuration/core/model/Verification.java</include>
-            <include>io/murmuration/core/model/package-info.java</include>
-          </sourceFileIncludes>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

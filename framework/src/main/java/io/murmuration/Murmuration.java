@@ -55,7 +55,9 @@ public final class Murmuration implements Extension {
 
     /**
      * Creates the codec that a group uses for its commands, queries, replies and states, without starting the group.
-     * Use it to test that your types survive encoding, or that stored bytes still decode after a change.
+     * Use it to test that your types survive encoding, or that stored bytes still decode after a change:
+     * {@code encode(value)} returns the serializer id, manifest and bytes, and {@code decode(encoded)} returns the
+     * value. Both throw {@code Codec.CodecException} with the reason.
      *
      * @param system the ActorSystem whose serialization bindings apply
      * @param group the group

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param group the group's name
  * @param groupId the group's random id, or empty if this node does not know it yet
  * @param node this node's name
- * @param role {@code leader}, {@code follower}, {@code candidate}, {@code pre-candidate} or {@code learner} (a
+ * @param role {@code leader}, {@code follower}, {@code candidate}, {@code pre-candidate} or <code>learner</code> (a
  *     non-voter that is being added or was removed). A replica that is not participating reports {@code recovering},
  *     {@code founding} (bootstrapping), {@code waiting} (the group exists, but this node lost its disk or has not been
  *     added yet), {@code stopped}, {@code stalled} (running, but not reporting its status), {@code forked} (members

@@ -41,7 +41,7 @@ final class TextLines implements EntryWalk.Sink {
             return "session  opened by " + open.node() + "  life " + open.life();
         }
         if (payload instanceof Payload.MembersSet set) {
-            return "members  " + Words.of(set.members());
+            return "members  " + TextFormat.of(set.members());
         }
         if (payload instanceof Payload.NoOp) {
             return "no-op";
@@ -53,7 +53,7 @@ final class TextLines implements EntryWalk.Sink {
     @Override
     public void record(long sequenceNr, long timeMillis, StoreRecord record) {
         String time = timeMillis == 0 ? "" : "  " + Instant.ofEpochMilli(timeMillis);
-        out.println(at(sequenceNr) + time + "  " + Words.of(record));
+        out.println(at(sequenceNr) + time + "  " + TextFormat.of(record));
     }
 
     @Override

@@ -88,7 +88,7 @@ final class TextReport {
     }
 
     private static String words(ReplicaFacts replica) {
-        String head = replica.name().group() + " on " + replica.name().node() + "  " + Words.of(replica.ballot());
+        String head = replica.name().group() + " on " + replica.name().node() + "  " + TextFormat.of(replica.ballot());
         if (replica.wrong() != null) {
             return head + "  the log cannot be reconstructed: " + replica.wrong();
         }
@@ -96,7 +96,7 @@ final class TextReport {
                 .map(run -> "term " + run.term() + ": " + run.first() + " to " + run.last())
                 .collect(Collectors.joining(", "));
         return head + "  log " + replica.base() + ".." + replica.last() + (terms.isEmpty() ? "" : " (" + terms + ")")
-                + "  " + Words.of(replica.members());
+                + "  " + TextFormat.of(replica.members());
     }
 
     private static String words(FolderFacts.SnapshotFacts snapshot) {

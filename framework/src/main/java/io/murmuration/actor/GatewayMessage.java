@@ -40,8 +40,8 @@ public interface GatewayMessage {
     /**
      * The replica is not running. Reads on this node wait for it until their deadline; commands continue.
      *
-     * @param role the value for {@link Status#role}, such as {@code recovering}, {@code founding}, {@code waiting} or
-     *     {@code stopped}
+     * @param role the value for {@link io.murmuration.Status#role}, such as {@code recovering}, {@code founding},
+     *     {@code waiting} or {@code stopped}
      * @param why the reason, as a sentence
      */
     record ReplicaDown(String role, String why) implements GatewayMessage {}

@@ -255,11 +255,6 @@ final class Leader {
         return coordinator.status();
     }
 
-    /** Transfers leadership to the best-suited voter, without an admin request. */
-    void handOverToBest(long now) {
-        transfer.toBest(now);
-    }
-
     /** Handles a leadership transfer step from Election. */
     void handOver(HandOverStep step, long now) {
         transfer.step(step, now);

@@ -261,7 +261,7 @@ class ReplayTest {
                 .isInstanceOf(InvariantViolation.class);
     }
 
-    /** Deleting any prefix of records that lie wholly below the base changes nothing of what is recovered (Store 4). */
+    /** Deleting any prefix of records that lie wholly below the base changes nothing of what is recovered. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void deletionBelowTheBaseChangesNothing(long start) {

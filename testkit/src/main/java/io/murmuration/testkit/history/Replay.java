@@ -13,7 +13,7 @@ import java.util.Map;
  */
 final class Replay<S> {
     private final Model<S> model;
-    private final Places places;
+    private final IndexAssignment places;
     private final Map<String, Partition<S>> partitions = new HashMap<>();
     private long replayed;
 
@@ -28,7 +28,7 @@ final class Replay<S> {
         }
     }
 
-    Replay(Model<S> model, Places places) {
+    Replay(Model<S> model, IndexAssignment places) {
         this.model = model;
         this.places = places;
     }

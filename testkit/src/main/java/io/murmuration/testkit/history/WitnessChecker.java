@@ -55,7 +55,7 @@ public final class WitnessChecker {
 
     private static <S> Verdict judge(History history, Model<S> model, @Nullable AppliedLog log) {
         Violations violations = new Violations();
-        Places places = Places.of(history, model, log, violations);
+        IndexAssignment places = IndexAssignment.of(history, model, log, violations);
         places.checkRealTime(violations);
         Replay<S> replay = new Replay<>(model, places);
         replay.run(violations);

@@ -47,6 +47,8 @@ public final class SimCodec implements Codec {
     }
 
     /**
+     * Sets what this codec pretends of the values.
+     *
      * @param marksCommands whether some commands need the latest feature level from now on
      * @param pausesSnapshots whether every state counts as mutable
      */

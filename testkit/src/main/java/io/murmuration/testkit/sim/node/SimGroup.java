@@ -33,7 +33,7 @@ public record SimGroup(
         return of(names, machine, null, electionTimeout, laws);
     }
 
-    /** @param production checks every command, reply and state, unless it is null */
+    /** Creates a group. Unless {@code production} is null, that codec checks every command, reply and state. */
     public static SimGroup of(
             List<String> names,
             StateMachine<?> machine,

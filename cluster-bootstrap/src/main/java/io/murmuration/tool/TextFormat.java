@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Formats votes, configurations and records as text. */
-final class Words {
-    private Words() {}
+final class TextFormat {
+    private TextFormat() {}
 
     static String of(Ballot ballot) {
         Peer candidate = ballot.votedFor();

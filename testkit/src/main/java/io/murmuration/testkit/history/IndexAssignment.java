@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Assigns each operation the log index at which it took effect, from the answers and the applied log, if given. */
-final class Places {
+final class IndexAssignment {
     private final List<Operation> operations;
     /** Indexed by position; 0 if the operation had no effect or its index is unknown. */
     private final long[] indices;
@@ -16,14 +16,14 @@ final class Places {
     private final boolean isLogKnown;
     private int[] order = {};
 
-    private Places(List<Operation> operations, boolean isLogKnown) {
+    private IndexAssignment(List<Operation> operations, boolean isLogKnown) {
         this.operations = operations;
         this.indices = new long[operations.size()];
         this.isLogKnown = isLogKnown;
     }
 
-    static Places of(History history, Model<?> model, @Nullable AppliedLog log, Violations violations) {
-        Places places = new Places(history.operations(), log != null);
+    static IndexAssignment of(History history, Model<?> model, @Nullable AppliedLog log, Violations violations) {
+        IndexAssignment places = new IndexAssignment(history.operations(), log != null);
         for (int position = 0; position < places.size(); position++) {
             Operation operation = places.operation(position);
             places.indices[position] = operation.status() == Status.OK ? operation.index() : 0;
