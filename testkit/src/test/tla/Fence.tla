@@ -99,11 +99,11 @@ Init == \E other \in Node \ {First} : LET isLed == FirstTerm > 0
 ------------------------------------------------------------------------------
 (* Election *)
 
-(* The ballot in memory changes at once; its write is handed to Store. *)
+(* The term and vote in memory change at once; their write is handed to Store. *)
 Cast(e, t, v, candidate) ==
     [e EXCEPT !.term = t, !.vote = v, !.candidate = candidate, !.writes = Append(@, [term |-> t, vote |-> v])]
 
-(* A higher term.  What Log has answered to attempts of the lower one is as good as gone. *)
+(* A higher term.  Log's answers to attempts of the lower term are discarded. *)
 Raise(n, t, v, candidate) ==
     LET late == Late \/ Break = "fence before ballot" IN
     /\ ~late => election[n].writes = <<>>
@@ -119,7 +119,7 @@ Campaign(n) ==
     /\ Raise(n, t, n, TRUE)
     /\ UNCHANGED <<log, toLog, copy, network, crashes>>
 
-(* Any message tells its sender's term, and leaves only when that term is durable. *)
+(* Every message carries its sender's term, and is sent only when that term is durable. *)
 Told(t) == (\E m \in Node : election[m].durable = t) \/ (\E r \in asked : r.term = t)
 
 Adopt(n, t) ==
@@ -137,7 +137,7 @@ BallotWritten(n) ==
     /\ votes' = IF written.vote \in {Nil, n} THEN votes ELSE votes \union {Vote(written.term, n, written.vote)}
     /\ UNCHANGED <<log, toLog, toElection, copy, asked, won, led, committed, acked, bounds>>
 
-(* Log: a higher fence ends leading and following; the answer tells the end in memory, durable or not. *)
+(* Log: a higher fence ends leading and following; the answer reports the last entry in memory, durable or not. *)
 Moved(n, fence) ==
     /\ log' = IF fence.term > log[n].fence
               THEN [log EXCEPT ![n].fence = fence.term,
@@ -168,7 +168,7 @@ SendFence(n, for) ==
        ELSE toLog[n] = <<>> /\ Moved(n, fence) /\ UNCHANGED toLog
     /\ UNCHANGED <<election, disk, copy, network, bounds>>
 
-(* §5.4.1: first come, first served, and only to a log that lacks nothing of one's own. *)
+(* §5.4.1: first come, first served, and only to a log that is at least as up to date. *)
 Decide(n, c, last) ==
     LET grants == /\ election[n].vote = Nil
                   /\ \E r \in asked : r.from = c /\ r.term = election[n].term /\ UpToDate(r.last, last) IN
@@ -237,7 +237,7 @@ Extend(n, t) ==
     /\ TellPosition(n)
     /\ UNCHANGED <<election, disk, copy, asked, votes, won, committed, acked, bounds>>
 
-BeginToLead(n) ==    \* with a no-op of the own term
+BeginToLead(n) ==    \* with a no-op of its own term
     /\ toLog[n] # <<>> /\ Head(toLog[n]).type = "Lead"
     /\ toLog' = [toLog EXCEPT ![n] = Tail(@)]
     /\ Head(toLog[n]).term = log[n].fence /\ log[n].leads = 0
@@ -281,7 +281,7 @@ EntriesWritten(n) ==
                     MaxOf({@} \union {w.matched : w \in {r \in ready : r.term = t}})]]
     /\ UNCHANGED <<election, toLog, toElection, copy, asked, votes, won, led, committed, bounds>>
 
-(* §5.4.2: by counting only entries of the own term; the own copy counts when durable. *)
+(* §5.4.2: by counting only entries of the current term; the leader's copy counts when durable. *)
 Commit(n, index) ==
     LET l == log[n]
         t == l.leads
@@ -293,7 +293,7 @@ Commit(n, index) ==
     /\ UNCHANGED <<election, log, disk, toLog, toElection, copy, asked, votes, won, led, acked, bounds>>
 
 ------------------------------------------------------------------------------
-(* Store: in the order in which each actor handed its writes over *)
+(* Store: each actor's writes are performed in order *)
 
 FlushBallot(n) ==
     LET e == election[n]
@@ -333,7 +333,7 @@ Next == \E n \in Node :
 Spec == Init /\ [][Next]_vars
 
 ------------------------------------------------------------------------------
-(* What must hold in every state (figure 3 of the paper, and the end of the protocol's rules) *)
+(* What must hold in every state (figure 3 of the paper, and the fence rules) *)
 
 ElectionSafety == \A a, b \in won : a.term = b.term => a.node = b.node
 
@@ -356,10 +356,10 @@ ElectableHasCommitted ==    \* no majority would elect a log that lacks a commit
     \A t \in Terms : \A n \in Node : ~IsPrefix(Committed(t), log[n].entries) =>
         ~Majority({m \in Node : UpToDate(Position(log[n].entries), Position(log[m].entries))})
 
-CommittedIsDurable ==    \* on a majority, whoever crashes
+CommittedIsDurable ==    \* on a majority, whichever nodes crash
     \A t \in Terms : Majority({n \in Node : IsPrefix(Committed(t), disk[n].entries)})
 
-(* F1, and what a replay of the journal insists on. *)
+(* F1, and what a replay of the journal requires. *)
 BallotBeforeFence == \A n \in Node : log[n].fence <= disk[n].term /\ LastTerm(disk[n].entries) <= disk[n].term
 
 ------------------------------------------------------------------------------
@@ -372,7 +372,7 @@ NeverReplacesAnEntry ==    \* not even the one of the former leader
     ~\E w \in won : /\ w.term = 1 /\ ~IsPrefix(led[1], disk[w.node].entries)
                      /\ ~IsPrefix(disk[w.node].entries, led[1])
 
-NeverWrittenBehindAHigherFence ==    \* an entry of the old leader on its way to the disk, and nobody to tell
+NeverWrittenBehindAHigherFence ==    \* an entry of the old leader is being written, and will not be acknowledged
     ~\E n \in Node : log[n].writes # <<>> /\ log[n].waiting = {} /\ log[n].leads = 0
 
 NeverElectsAfterACommit == ~(committed[1] > 0 /\ \E w \in won : w.term = 2)

@@ -63,7 +63,7 @@ final class Comparison implements Callable<Integer> {
 
     @Option(
             names = "--others-max",
-            description = "Marks a window if other work used more than this percentage of a" + " core.")
+            description = "Marks a window if other work used more than this percentage of a core.")
     private long othersMax = 10;
 
     @Option(names = "--port", description = "The first port. Each system uses 100.")

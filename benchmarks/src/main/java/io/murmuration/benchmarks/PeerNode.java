@@ -70,7 +70,7 @@ final class PeerNode {
                 PeerFront.serve(base + PORTS_EACH * id + FRONT, data -> handle(counters, data));
             } catch (IOException e) {
                 throw new IllegalStateException(
-                        "The front end of node " + id + " cannot bind its port. Choose" + " another BASE_PORT.", e);
+                        "The front end of node " + id + " cannot bind its port. Choose another BASE_PORT.", e);
             }
         });
     }

@@ -79,7 +79,7 @@ final class ClientIT {
         });
     }
 
-    /** One of three is dead; whoever is asked has to know what was acknowledged to this very node. */
+    /** One of three nodes is dead; any node that is asked must reflect what was acknowledged to this client. */
     private void readsWhatItAdded() {
         long start = System.nanoTime();
         for (int i = 1; i <= 200; i++) {

@@ -219,7 +219,7 @@ final class LeadershipIT {
         });
     }
 
-    /** The lease of a leader that stood still has run out, whatever it believes when it goes on. */
+    /** The lease of a paused leader has expired by the time that it resumes. */
     @Test
     void leaderThatWasPausedPastItsLeaseServesNoOldValue() throws Exception {
         TallyNodes nodes = new TallyNodes(cluster, Faults.class, "-Dmurmuration.lease-reads=10%");

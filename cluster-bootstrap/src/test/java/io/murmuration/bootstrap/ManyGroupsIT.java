@@ -93,7 +93,7 @@ final class ManyGroupsIT {
             awaitQuietDisks();
             AtomicReference<Span> quiet = new AtomicReference<>(span());
 
-            // A JVM that stands still for T costs elections, which write: it is one span without any that counts.
+            // A JVM that pauses for T causes elections, which write, so only a span without elections counts.
             await("a span in which nothing is written")
                     .atMost(TallyNodes.LONG)
                     .pollInterval(Duration.ofSeconds(1))

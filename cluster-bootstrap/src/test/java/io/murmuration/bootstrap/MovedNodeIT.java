@@ -23,7 +23,7 @@ final class MovedNodeIT {
     private static final int SOME = 100;
 
     private final JvmCluster cluster = JvmCluster.create();
-    /** In ascending order: whoever joins is told of the members in the order of their addresses. */
+    /** In ascending order, because a joining node learns of the members in the order of their addresses. */
     private final List<Integer> ports = FreePorts.take(5).stream().sorted().toList();
 
     private final String seeds =
@@ -116,9 +116,7 @@ final class MovedNodeIT {
         });
     }
 
-    /**
-     * Both seed nodes were started anew at one time, and have a cluster of their own: nobody in it knows the leader.
-     */
+    /** Both seed nodes restarted together and formed their own cluster, in which no node knows the leader. */
     @Test
     void aClientFindsALeaderThatItsClusterDoesNotKnow() throws Exception {
         cluster.run(() -> {

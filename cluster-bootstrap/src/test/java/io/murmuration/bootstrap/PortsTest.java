@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import org.junit.jupiter.api.Test;
 
-/** Whoever is refused a port is told the way out, also behind a translation of addresses. */
+/** The error for a port that cannot be bound states the remedy, also behind NAT. */
 final class PortsTest {
     /** Of the network that is kept for examples (RFC 5737): no machine has it. */
     private static final String ELSEWHERE = "192.0.2.1";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica that fails starts anew in its place, within the same process, and takes part again (F5). */
+/** A failed replica restarts within the same process and rejoins its group (fence rule F5). */
 @Tag("extended")
 class ReplicaRestartIT {
     /** How many folds of {@link Poison} still fail, on whichever nodes come first. */

@@ -98,7 +98,7 @@ final class RollingRestartIT {
         return node == leader;
     }
 
-    /** As whoever takes a node out of service: nothing new goes there, and what is open there is answered. */
+    /** Drains a node as an operator would: it gets no new requests, and those in flight are answered. */
     private void move(int number, JvmNode to, String origin) {
         end(loads.get(number - 1));
         loads.set(number - 1, load(to, origin));

@@ -138,7 +138,7 @@ final class SnapshotIT {
     void allNodesGoOnFromTheirSnapshotsWhenAllWereKilled() throws Exception {
         cluster.run(() -> {
             JvmNode leader = nodes.leader(nodes.all());
-            // Whoever another test has left behind would pull what it lacks, as it should.
+            // A node that another test left lagging would rightly download a snapshot.
             nodes.others(leader).forEach(node -> awaitCaughtUp(node, leader));
             nodes.all().forEach(node -> load(node, "all"));
             awaitNewSnapshot(leader);

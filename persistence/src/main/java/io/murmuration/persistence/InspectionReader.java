@@ -75,7 +75,10 @@ final class InspectionReader {
                 ? JournalFiles.listAll(disk, journal)
                 : new JournalFiles(Collections.emptySortedSet(), List.of(), List.of(), List.of());
         refuseUnused(files, identity);
-        files.foreign().forEach(file -> add(DamagedJournalException.foreignFile(file)));
+        for (Path file : files.foreign()) {
+            String finding = DamagedJournalException.foreignFile(file).finding();
+            damages.add(new Damage(file.toString(), 0, finding, "Move the file out of the journal directory."));
+        }
         UUID id = identity == null ? idOf(files.numbers()) : identity.journal();
         SegmentWriter.Place place = new SegmentWriter.Place(disk, journal, id, settings);
         JournalIndex index;

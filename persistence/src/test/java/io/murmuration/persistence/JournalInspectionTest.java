@@ -350,6 +350,7 @@ final class JournalInspectionTest {
         assertThat(holdsMore.damages()).singleElement().satisfies(damage -> {
             assertThat(damage.file()).isEqualTo(notes.toString());
             assertThat(damage.finding()).contains("move it elsewhere");
+            assertThat(damage.wayOut()).isEqualTo("Move the file out of the journal directory.");
         });
         assertThat(holdsMore.lost()).isEmpty();
         assertThat(events(holdsMore, "a")).hasSize(12);

@@ -20,7 +20,7 @@ final class RecoveryTest {
 
         List<String> opened =
                 one.stream().filter(operation -> operation.startsWith("open ")).toList();
-        // All but the newest once; the newest for its checkpoint, for its records, and to be written anew.
+        // All but the newest once; the newest for its checkpoint, for its records, and to be rewritten.
         assertThat(opened).hasSizeGreaterThan(5);
         assertThat(opened.subList(0, opened.size()))
                 .filteredOn(operation -> !operation.equals(opened.get(opened.size() - 1)))

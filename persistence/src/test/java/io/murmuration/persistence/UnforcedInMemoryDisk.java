@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A disk that holds what is written in the process's memory until it is forced: whoever kills the process drops
- * everything that was not, as a power failure does. Names change at once.
+ * A disk that holds writes in the process's memory until they are fsynced: killing the process drops everything that
+ * was not, as a power failure does. Names change at once.
  */
 final class UnforcedInMemoryDisk implements Disk {
 

@@ -62,7 +62,7 @@ public class SessionsBenchmark {
         step++;
         if (sessions.answered(new Proposed(session, serial, Math.max(1, serial - UNANSWERED), command)) != null) {
             throw new IllegalStateException(
-                    "Sequence number " + serial + " of session " + session + " already has a" + " reply.");
+                    "Sequence number " + serial + " of session " + session + " already has a reply.");
         }
         sessions.remember(session, new Outcome(serial, step, reply));
         return sessions.count();

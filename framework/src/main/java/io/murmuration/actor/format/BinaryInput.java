@@ -196,7 +196,7 @@ public final class BinaryInput {
     private void need(int bytes) {
         if (remaining() < bytes) {
             throw new MalformedException("The input is truncated: " + bytes + " more bytes are needed, but "
-                    + remaining() + " are" + " left" + at());
+                    + remaining() + " are left" + at());
         }
     }
 

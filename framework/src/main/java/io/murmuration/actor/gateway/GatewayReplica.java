@@ -213,7 +213,7 @@ public final class GatewayReplica<S> implements Replica<S> {
     @Override
     public CompletionStage<MembersView> transferLeadership(String node, Duration timeout) {
         RequestSubmitter.require(
-                node != null && !node.isBlank(), "A leadership transfer needs the name of the target" + " node.");
+                node != null && !node.isBlank(), "A leadership transfer needs the name of the target node.");
         return order(new Order.HandOver(node), timeout);
     }
 
@@ -254,7 +254,7 @@ public final class GatewayReplica<S> implements Replica<S> {
             statusReplies.complete(StatusReplies.down(group, null, settings, "stopped", why, List.of()));
         }
         StatusReplies stalled = StatusReplies.down(
-                group, null, settings, "stalled", "This node's Gateway is not" + " responding.", List.of());
+                group, null, settings, "stalled", "This node's Gateway is not responding.", List.of());
         Future<?> timeout = TIMER.schedule(() -> statusReplies.complete(stalled), 2, TimeUnit.SECONDS);
         return statusReplies.whenComplete((answer, never) -> timeout.cancel(false));
     }

@@ -206,7 +206,7 @@ public final class RequestSubmitter {
 
     private NotAppliedException.Closed closed(String why) {
         return new NotAppliedException.Closed("Group " + group
-                + " no longer accepts requests on this node, and this request was not" + " executed: " + why);
+                + " no longer accepts requests on this node, and this request was not executed: " + why);
     }
 
     static <T> CompletionStage<T> refused(MurmurationException failure) {

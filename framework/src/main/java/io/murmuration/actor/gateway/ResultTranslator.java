@@ -30,7 +30,7 @@ final class ResultTranslator {
             caller.fail(replyLost(index, "could not be encoded on the leader: " + lost.why()));
         } else {
             throw new IllegalStateException(
-                    "The client core returned " + answer.reply() + ", which is not a command" + " outcome.");
+                    "The client core returned " + answer.reply() + ", which is not a command outcome.");
         }
     }
 

@@ -285,7 +285,12 @@ public final class GroupActor implements ReplicaActors.Supervisor {
         private Behavior<GroupMessage> erased(@Nullable Throwable failure) {
             eraseFinished = true;
             if (failure != null) {
-                log().error("[{}/{}] some data of the erased replica remains on disk", name, settings.node(), failure);
+                log().error(
+                                "[{}/{}] some data of the erased replica remains; check the disk, then start the"
+                                        + " group again",
+                                name,
+                                settings.node(),
+                                failure);
             }
             if (finishesErase) {
                 return shuttingDown ? GracefulShutdown.end(gateway, closeReason()) : begin();

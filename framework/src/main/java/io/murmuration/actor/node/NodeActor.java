@@ -428,7 +428,7 @@ final class NodeActor {
         // No effect in the usual case, in which the start has already completed.
         Objects.requireNonNull(started.remove(group))
                 .completeExceptionally(new IllegalStateException("Group " + group
-                        + " ended on this node before it had started; see this node's log for the" + " reason."));
+                        + " ended on this node before it had started; see this node's log for the reason."));
         new InboundRoutes(group, endpoints, links).shut();
         endpoints.remove(group);
         return group;

@@ -114,7 +114,7 @@ final class LeaderTracker {
         }
     }
 
-    /** The leader's node has fallen silent. It counts as heard until {@code since}, and is told that this node woke. */
+    /** The leader's node has fallen silent. It counts as heard until {@code since}, and learns that this node woke. */
     void silent(String node, long since, long now) {
         Unanswered last = dozing;
         if (last == null || !last.from().node().equals(node)) {

@@ -197,7 +197,7 @@ public final class PeerMonitor {
         if (rpc instanceof FoundingRpc.Leads leads) {
             port.described(from, leads);
         } else if (rpc instanceof FoundingRpc.Forked forked && members.votes(from) && members.contains(self)) {
-            // A learner's or a former member's history cannot become this group's, so it halts nobody else. A node
+            // A learner's or a former member's history cannot become this group's, so it halts no other node. A node
             // that is being added replays old configurations, in which the sender may still vote.
             port.halt(forked.fork());
         } else if (rpc instanceof FoundingRpc.Knows known && !hasLeader) {

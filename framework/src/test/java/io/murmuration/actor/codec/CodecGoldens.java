@@ -20,7 +20,7 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 /**
  * Golden files: the bytes of samples as they were when a format was made. One file for each type and version, named
  * {@code TYPE.vVERSION.MANIFEST.hex}; each sample is a line with its label, then its bytes in hexadecimal. What can be
- * read today must be readable for ever, so a file is only ever added; {@code -Dgolden.rewrite=true} writes those of the
+ * read today must stay readable, so a file is only ever added; {@code -Dgolden.rewrite=true} writes those of the
  * current versions.
  */
 public final class CodecGoldens {

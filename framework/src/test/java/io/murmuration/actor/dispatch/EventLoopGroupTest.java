@@ -345,7 +345,7 @@ class EventLoopGroupTest {
         assertThat(several).isPositive().isLessThan(alone);
     }
 
-    /** How many tasks run before the last of the guests, while another one always waits. */
+    /** How many tasks run before the last user task, while another task is always waiting. */
     private int tasksBefore(int guests) throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         CountDownLatch ran = new CountDownLatch(guests);

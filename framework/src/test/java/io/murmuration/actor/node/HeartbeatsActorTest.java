@@ -213,7 +213,7 @@ final class HeartbeatsActorTest {
 
             // when n2 is heard once and says no more
 
-            // If this test stood still before it answered, n2 was silent that long, and all begins anew.
+            // If this test was paused before it answered, n2 was silent that long, and everything starts over.
             ElectionMessage.Silent told;
             long heard;
             int tries = 0;

@@ -26,7 +26,7 @@ import org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Whoever starts or stops a group is answered, whatever becomes of it. */
+/** Every request to start or stop a group is answered, whatever its outcome. */
 final class NodeActorTest {
     private static final Config CONFIG = ConfigFactory.parseString(
                     "murmuration { node = n1, members = [n1], election-timeout = 100 ms\n"

@@ -178,7 +178,7 @@ class StoreActorTest {
         return new StoreRecord.EntriesAppended(List.of(new Entry(new EntryId(index, 1), 0, new Payload.NoOp())));
     }
 
-    /** Whoever hands it over has lost some on the way, and no replay could read it. */
+    /** The sender has lost some entries, and no replay could read the result. */
     @Test
     void storesNoEntriesBehindAHole() {
         ActorRef<StoreMessage> store = introduced();

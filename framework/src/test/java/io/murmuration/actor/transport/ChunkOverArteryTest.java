@@ -24,7 +24,7 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** A chunk of the largest size, by the path of the door, on the real transport. */
+/** Sends a chunk of the largest size through a ForwardingRef, on the real transport. */
 class ChunkOverArteryTest {
     private static final String REMOTING = """
             pekko.actor.provider = cluster

@@ -200,7 +200,7 @@ class SessionsPropertyTest {
         long elapsed = 0;
 
         for (int index = 1; index <= STEPS; index++) {
-            // Time stands still for most entries, and now and then leaps beyond what a session may be idle.
+            // Time does not advance for most entries, and occasionally jumps beyond a session's idle limit.
             elapsed += random.nextInt(4) == 0 ? random.nextInt(random.nextInt(50) == 0 ? 400 : 30) : 0;
             model.at(elapsed);
             first.at(new LogTime(0, elapsed));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whoever encodes replies otherwise, or says no in other words, has not folded otherwise. */
+/** A replica that encodes replies differently, or rewords a rejection, has not diverged. */
 class UpgradeTest {
     private static final UUID GROUP = new UUID(9, 9);
     private static final MachineSettings SETTINGS = MachineSettings.DEFAULT.withHashEvery(3);

@@ -14,8 +14,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Readers that ask when they like, of a Machine that folds, starts anew from a snapshot of its own, or takes over one
- * of another node: what each is told is a piece of the one sequence of all commands, and it ends only where it must.
+ * Watchers poll at random times while a Machine applies commands, restarts from its own snapshot, or installs one from
+ * another node: each receives a slice of the one sequence of all commands, and it ends only where it must.
  */
 class WatchesPropertyTest {
     private static final int ENTRIES = 1_500;
@@ -146,7 +146,7 @@ class WatchesPropertyTest {
             List<Effect> effects = List.of();
             switch (random.nextInt(60)) {
                 case 0 -> {
-                    // Starts anew from its snapshot, and is asked again what the last one took with it.
+                    // Restarts from its snapshot, and is sent again the requests that the previous instance lost.
                     machine = held == 0
                             ? new Machine<>(small, Till.MEMBERS)
                             : Machine.restored(small, images.get((int) held));

@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Orders of operators: said until they are settled, to whoever leads by then. */
+/** Admin requests are repeated to the current leader until they are settled. */
 final class AdminRequestTrackerTest {
     private static final long MILLI = 1_000_000;
     private static final long TERM = 5;
@@ -178,7 +178,7 @@ final class AdminRequestTrackerTest {
         assertThat(client.wakeAt()).isEqualTo(MILLI + 50 * MILLI);
     }
 
-    /** Nothing is begun for a copy that comes late: whoever still waits says so, at once. */
+    /** A delayed copy starts nothing: a client that is still waiting repeats its request at once. */
     @Test
     void confirmsAtOnceThatItIsStillWanted() {
         // given

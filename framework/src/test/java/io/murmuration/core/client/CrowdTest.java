@@ -12,7 +12,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A client among many that are busy, with serial 2 under way. */
+/** A client among many busy ones, with sequence number 2 in flight. */
 class CrowdTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 

@@ -109,7 +109,7 @@ final class LeaderDownHintTest {
         assertThat(said(effects)).contains(new PreVote(5, END));
     }
 
-    /** Without waiting for Log a second time, so that answers which are under way count. */
+    /** It does not wait for Log a second time, so that replies in flight count. */
     @Test
     void whoWasRefusedAsksAgainWhenItIsSaidAgain() {
         Rig rig = Rig.following(THREE, 3, END);

@@ -47,7 +47,7 @@ final class ReadIndexQueueTest {
         return only(Effect.Send.class, effects).stream().map(Effect.Send::node).toList();
     }
 
-    /** A leader whose round is confirmed, so that none is under way. */
+    /** A leader whose round is confirmed, so that none is in flight. */
     private static Rig quiet() {
         Rig rig = Rig.leading(THREE);
         rig.receives(N2, reply(1, 1));
@@ -58,7 +58,7 @@ final class ReadIndexQueueTest {
     void readIsConfirmedByARoundThatStartedAfterItCame() {
         Rig rig = Rig.leading(THREE);
 
-        List<Effect> asked = read(rig, 7, 3); // round 1 is under way
+        List<Effect> asked = read(rig, 7, 3); // round 1 is in flight
         assertThat(asked).isEmpty();
         List<Effect> first = rig.receives(N2, reply(1, 1));
         assertThat(only(Effect.Answer.class, first)).isEmpty();

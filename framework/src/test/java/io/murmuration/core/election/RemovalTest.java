@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** n1, which the members in force have removed, before and after that is committed (§6). */
+/** n1, which the current configuration has removed, before and after that is committed (§6). */
 class RemovalTest {
     private static final Members MOVED = Members.voting(List.of(N3, N4, N5));
 

@@ -202,7 +202,7 @@ class LogChangeStoriesTest {
         assertThat(Logs.sent(rig.effects, "b", LogRpc.AppendEntries.class)).hasSize(1);
     }
 
-    /** Three of five are left: an order for a majority of the dead would be an order to stand still. */
+    /** Three of five are left: a configuration with a majority of dead nodes would stall the group. */
     @Test
     void aChangeWhoseVotersDoNotAnswerIsDeclined() {
         ChangeRig rig = fiveOfWhomTwoAreSilent();

@@ -49,7 +49,7 @@ class LogFollowerTest {
         assertThat(written).containsExactly(new Effect.Send("l", new Matched(2, 5, 3)));
     }
 
-    /** Whoever restarts nodes one by one waits for this one until then. */
+    /** A rolling restart waits for this node until then. */
     @Test
     void whoWasStartedSaysSoUntilItHasAppliedWhatWasCommittedMeanwhile() {
         ReplicatedLog log = Logs.follower(3, entries(1, 1, 1));

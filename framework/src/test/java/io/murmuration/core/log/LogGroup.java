@@ -26,14 +26,14 @@ import java.util.function.Predicate;
  * place of Election. What must hold is checked after every step (figure 3).
  */
 public final class LogGroup {
-    /** What is under way. */
+    /** What is in flight. */
     public record Packet(Peer from, String to, LogRpc message) {}
 
     /** The committed log, as the first node that committed an index knew it. */
     public final List<Entry> committed = new ArrayList<>();
     /** Serials that a Gateway was told are surely not applied. */
     public final Set<Long> surelyRefused = new LinkedHashSet<>();
-    /** What is under way. */
+    /** What is in flight. */
     public final List<Packet> network = new ArrayList<>();
 
     public final Map<String, Node> nodes = new TreeMap<>();

@@ -132,7 +132,7 @@ class LogHandOverTest {
         assertThat(log.wake(3 * T)).contains(GIVEN_UP);
     }
 
-    /** It was on its way when the hand-over was given up: whoever ordered it has been told so. */
+    /** It was in flight when the transfer was abandoned, and the requester has been notified of that. */
     @Test
     void lateCopyOfAHandOverThatFailedHandsNothingOver() {
         committed();
@@ -430,7 +430,7 @@ class LogHandOverTest {
         return new SnapshotRpc.Held(new SnapshotRpc.SnapshotId(peer("l"), index, 7), last, 100);
     }
 
-    /** The patience that is left differs each time that an order is said. */
+    /** The remaining timeout differs each time that an admin request is sent. */
     @Test
     void anOrderThatIsRepeatedIsAnsweredOnceWhenItEnds() {
         committed();

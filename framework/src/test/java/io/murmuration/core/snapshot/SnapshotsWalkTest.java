@@ -150,7 +150,7 @@ class SnapshotsWalkTest {
             }
         }
 
-        /** No more loss: whoever has lost its state, and that is at least one, gets it back from the others. */
+        /** No more loss: each node that lost its state, and there is at least one, gets it back from the others. */
         private void heal() {
             node("c").loseState();
             for (int round = 0; round < 2_000 && someoneIsPoor(); round++) {

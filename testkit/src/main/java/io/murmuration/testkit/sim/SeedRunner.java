@@ -82,7 +82,7 @@ final class SeedRunner {
             return new Sum(all.seeds(), all.total(), Duration.ofNanos(System.nanoTime() - began));
         } catch (ExecutionException broken) {
             throw new IllegalStateException(
-                    "The simulator itself failed, so the run says nothing about the" + " group.", broken.getCause());
+                    "The simulator itself failed, so the run says nothing about the group.", broken.getCause());
         } finally {
             workers.shutdownNow();
         }

@@ -79,7 +79,7 @@ final class Simulate implements Callable<Integer> {
     @Option(
             names = "--threads",
             paramLabel = "N",
-            description = "Seeds to run in parallel (default: one per" + " processor).")
+            description = "Seeds to run in parallel (default: one per processor).")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     /**

@@ -66,7 +66,7 @@ final class BruteForce {
         return all.stream().allMatch(each -> givesAnswer(each, all, model));
     }
 
-    /** Folds all writes of the partition that come before, anew for each operation. */
+    /** Applies all earlier writes of the partition, from the start for each operation. */
     private static <S> boolean givesAnswer(Operation operation, List<Operation> all, Model<S> model) {
         boolean read = model.readsOnly(operation);
         S state = model.initial();

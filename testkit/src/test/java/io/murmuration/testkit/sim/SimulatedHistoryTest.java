@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SimulatedHistoryTest {
     private static final int SEEDS = 60;
     private static final int KEYS = 2;
-    /** The worlds with a crowd in them are left to the witness. */
+    /** Runs with many callers are left to the witness checker. */
     private static final SearchChecker.Limits LIMITS = new SearchChecker.Limits(20_000, Duration.ofSeconds(10));
 
     @TempDir

@@ -30,7 +30,7 @@ public interface Environment {
     void recover(SimNode node);
 
     /** Restarts a stopped replica in the same process, after a delay. */
-    void startAnew(SimNode node);
+    void restartLater(SimNode node);
 
     /**
      * Called before each effect, so that the process can crash between two effects.

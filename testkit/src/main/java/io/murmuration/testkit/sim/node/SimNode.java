@@ -211,7 +211,7 @@ public final class SimNode {
         if (stopping && disk.idle()) {
             stopping = false;
             if (!closed) {
-                environment.startAnew(this);
+                environment.restartLater(this);
             }
         }
     }

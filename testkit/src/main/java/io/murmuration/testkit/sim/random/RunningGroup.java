@@ -115,8 +115,8 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     }
 
     @Override
-    public void startAnew(SimNode node) {
-        simulation.startAnew(node);
+    public void restartLater(SimNode node) {
+        simulation.restartLater(node);
     }
 
     @Override

@@ -287,7 +287,7 @@ public final class Simulation {
         });
     }
 
-    void startAnew(SimNode node) {
+    void restartLater(SimNode node) {
         later(node, ActorKind.STORE, 200 * FaultProfile.MILLI, " restarts its replica", node::begin);
     }
 

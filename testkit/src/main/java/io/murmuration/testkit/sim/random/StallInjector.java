@@ -189,7 +189,7 @@ final class StallInjector {
                     node,
                     ActorKind.CALLER,
                     waitMax,
-                    " times out waiting for a leadership" + " transfer",
+                    " times out waiting for a leadership transfer",
                     () -> stopped(node));
         } else {
             stopped(node);

@@ -119,7 +119,7 @@ public final class ScenarioEnvironment implements Environment {
     }
 
     @Override
-    public void startAnew(SimNode node) {
+    public void restartLater(SimNode node) {
         enqueueAction(node, node::begin);
     }
 

@@ -99,7 +99,7 @@ final class ScenarioFormatter {
         }
         if (rpc instanceof ElectionRpc.RequestVote ask) {
             return "request vote for term " + term + " (last " + ask.last()
-                    + (ask.transfer() ? ", leadership" + " transfer)" : ")");
+                    + (ask.transfer() ? ", leadership transfer)" : ")");
         }
         if (rpc instanceof ElectionRpc.VoteReply reply) {
             return reply.granted() ? "vote granted (term " + term + ")" : "vote refused (term " + term + ")";

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs each script in {@code src/test/resources/scenarios} and compares what it tells with what is recorded there. With
- * {@code -Dscenarios.rewrite=true} it is recorded anew: the difference is then for a reviewer to read.
+ * {@code -Dscenarios.rewrite=true} it is recorded again, and the diff must be reviewed.
  */
 final class ScenarioTest {
     private static final Path SCRIPTS =

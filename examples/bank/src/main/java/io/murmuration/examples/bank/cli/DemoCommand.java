@@ -46,7 +46,7 @@ final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "A directory to use and keep, instead of a temporary" + " one.")
+            description = "A directory to use and keep, instead of a temporary one.")
     private @Nullable Path dir;
 
     @Override

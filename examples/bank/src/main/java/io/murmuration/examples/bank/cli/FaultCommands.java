@@ -39,7 +39,7 @@ final class FaultCommands {
             return RunFile.read(dir)
                     .filter(file -> file.launcher().find().isPresent())
                     .orElseThrow(() -> new FleetException("No bank is running in " + dir
-                            + "; start one with \"bank up\", or give its directory" + " with --dir."));
+                            + "; start one with \"bank up\", or give its directory with --dir."));
         }
 
         RunFile.Running running() {

@@ -58,7 +58,7 @@ final class Failures {
                 503,
                 "not-applied",
                 "Not applied",
-                message(failure) + " The request had no effect and is safe to" + " retry.");
+                message(failure) + " The request had no effect and is safe to retry.");
     }
 
     /** The texts use the past tense, because a retry with the same key gets the same refusal in any later state. */

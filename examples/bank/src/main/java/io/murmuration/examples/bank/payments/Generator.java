@@ -44,9 +44,8 @@ public record Generator(long seed, int rows, int accounts) {
             throw new IllegalArgumentException("There are " + accounts + " accounts; use 2 to 9999.");
         }
         if (rows < accounts || rows > 10_000_000) {
-            throw new IllegalArgumentException(
-                    "There are " + rows + " rows; use at most 10,000,000, and at least one for each of" + " the "
-                            + accounts + " accounts.");
+            throw new IllegalArgumentException("There are " + rows
+                    + " rows; use at most 10,000,000, and at least one for each of the " + accounts + " accounts.");
         }
     }
 

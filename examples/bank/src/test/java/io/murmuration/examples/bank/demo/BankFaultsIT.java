@@ -48,7 +48,7 @@ class BankFaultsIT {
     private static final int ROWS = 100_000;
     private static final Duration GAP_MAX = Duration.ofMillis(1500);
 
-    /** A payment is open while all nodes start anew, so it waits longer than they may take for that. */
+    /** A payment is in flight while all nodes restart, so its timeout exceeds the time that they may take. */
     private static final Duration ROW_WITHIN = FleetFixture.READY_WITHIN.plusSeconds(60);
 
     private static final Duration TRY = Duration.ofSeconds(2);
