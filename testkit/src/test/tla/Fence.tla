@@ -1,38 +1,38 @@
 -------------------------------- MODULE Fence --------------------------------
 (***************************************************************************)
-(* One replica is three actors: Election owns term and vote, Log owns the  *)
-(* entries, Store owns the disk.  They share nothing and talk by messages  *)
-(* that take their time.  Raft assumes that a server grants a vote and     *)
-(* acknowledges entries in one atomic step; here the fence stands in for   *)
-(* that: Election raises Log's fence to its term, and decides a vote only  *)
-(* on the position that Log has told behind that fence.                    *)
+(* A replica is three actors: Election owns the term and vote, Log owns    *)
+(* the entries, and Store owns the disk.  They share nothing and exchange  *)
+(* asynchronous messages.  Raft assumes that a server grants a vote and    *)
+(* acknowledges entries in one atomic step.  The fence replaces that       *)
+(* assumption: Election raises Log's fence to its term, and decides a vote *)
+(* only on the position that Log reports after raising the fence.          *)
 (*                                                                         *)
-(* What a node has sent may arrive at any time, any number of times, or    *)
-(* never.  The network is therefore the history of what was sent, and it   *)
-(* only grows.  docs/internals/verification.md maps actions to the code.   *)
+(* A sent message may arrive at any time, any number of times, or never.   *)
+(* The network is therefore modeled as the growing set of sent messages.   *)
+(* docs/internals/verification.md maps the actions to the code.            *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS Node, Nil, First, MaxTerm, MaxLength, MaxCrashes, MaxCampaigns,
           UseFence,     \* FALSE: the vote is decided on Election's own copy of the position
           Break,        \* the rule that is left out; "none" in the specification itself
-          Late,         \* TRUE: every local message may be late; FALSE: those are prompt whose being late
-                        \* only looks as if something else had been late (docs/internals/verification.md says why)
+          Late,         \* TRUE: any local message may be delayed; FALSE: a message is prompt if its delay
+                        \* is equivalent to another delay (see docs/internals/verification.md)
           Start         \* "empty"; "led": First has just won term 1; "replicated": it has committed an entry that
                         \* all hold; "figure 8": First has just won term 3, the logs differ as in 8(c) of the paper
 
 VARIABLES
-    election,    \* node -> term, vote, candidate, durable (the term that it knows on disk),
-                 \*         writes (ballots handed to Store), flushed (for how many of them Written is on its way)
+    election,    \* node -> term, vote, candidate, durable (the term that it knows to be on disk),
+                 \*         writes (term and vote, sent to Store), flushed (how many have a Written in flight)
     log,         \* node -> fence, leads (the term, or 0), entries (their terms), durable,
-                 \*         writes (handed to Store), flushed (as above), waiting (acknowledgements for the disk)
+                 \*         writes (sent to Store), flushed (as above), waiting (acknowledgements awaiting an fsync)
     disk,        \* node -> term, vote, entries: what a restart reads
     toLog,       \* node -> messages from Election to Log, in order
     toElection,  \* node -> messages from Log to Election, in order
     copy,        \* node -> Election's copy of Log's position; only without the fence
     asked,       \* RequestVote
     votes,       \* VoteReply, granted
-    won,         \* who has counted a majority of votes
+    won,         \* the candidates that have counted a majority of votes
     led,         \* term -> the log of its leader: AppendEntries carries any slice of it
     committed,   \* term -> its leader's commit index, which AppendEntries carries too
     acked,       \* term -> node -> AppendReply: the highest index that it has acknowledged
@@ -99,7 +99,7 @@ Init == \E other \in Node \ {First} : LET isLed == FirstTerm > 0
 ------------------------------------------------------------------------------
 (* Election *)
 
-(* The term and vote in memory change at once; their write is handed to Store. *)
+(* The term and vote in memory change at once; their write is sent to Store. *)
 Cast(e, t, v, candidate) ==
     [e EXCEPT !.term = t, !.vote = v, !.candidate = candidate, !.writes = Append(@, [term |-> t, vote |-> v])]
 
@@ -176,7 +176,7 @@ Decide(n, c, last) ==
     /\ votes' = IF grants /\ Break = "vote before durable"
                 THEN votes \union {Vote(election[n].term, n, c)} ELSE votes
 
-(* Without the fence: a candidacy and a vote rest on what Election last heard of its Log. *)
+(* Without the fence: a candidacy and a vote use the last position that Election received from its Log. *)
 Guess(n) ==
     LET e == election[n] IN
     /\ ~UseFence /\ e.durable = e.term
@@ -208,7 +208,7 @@ Win(n) ==
 ------------------------------------------------------------------------------
 (* Log *)
 
-(* The log from an index on is exactly these entries: one write; what it replaces, no earlier write makes durable. *)
+(* Replaces the log from an index on, in one write.  Earlier writes no longer make those indices durable. *)
 Write(l, from, entries) ==
     LET clipped(w) == IF Break = "replaced counts as durable" THEN w ELSE [w EXCEPT !.last = Min(@, from - 1)] IN
     [l EXCEPT !.entries = SubSeq(@, 1, from - 1) \o entries,
@@ -218,7 +218,7 @@ Write(l, from, entries) ==
 
 Flushed(entries, write) == SubSeq(entries, 1, write.from - 1) \o write.entries
 
-(* Without the fence Election hears of the position, later. *)
+(* Without the fence, Log reports its position to Election asynchronously. *)
 TellPosition(n) ==
     IF UseFence THEN UNCHANGED toElection
     ELSE toElection' = [toElection EXCEPT ![n] = Append(@, Fenced(0, Nil, Position(log'[n].entries)))]
@@ -257,7 +257,7 @@ Receive(n, t, first, last) ==
     /\ [term |-> t, node |-> n] \notin won
     /\ previous <= Len(l.entries) /\ TermAt(l.entries, previous) = TermAt(led[t], previous)
     /\ IF lacking = {}
-       THEN /\ last <= l.durable    \* else the reply waits: the message comes again
+       THEN /\ last <= l.durable    \* otherwise the reply waits until the message is redelivered
             /\ log' = [log EXCEPT ![n].fence = t]
             /\ acked' = ack(last)
             /\ UNCHANGED toElection
@@ -281,7 +281,7 @@ EntriesWritten(n) ==
                     MaxOf({@} \union {w.matched : w \in {r \in ready : r.term = t}})]]
     /\ UNCHANGED <<election, toLog, toElection, copy, asked, votes, won, led, committed, bounds>>
 
-(* §5.4.2: by counting only entries of the current term; the leader's copy counts when durable. *)
+(* §5.4.2: only current-term entries commit by counting replicas; the leader's copy counts once durable. *)
 Commit(n, index) ==
     LET l == log[n]
         t == l.leads
@@ -311,7 +311,7 @@ FlushEntries(n) ==
     /\ log' = [log EXCEPT ![n].flushed = @ + 1]
     /\ UNCHANGED <<election, toLog, toElection, copy, network, bounds>>
 
-(* The process dies: memory, local messages and unflushed writes are gone.  It returns with what is on disk. *)
+(* The process dies: memory, local messages and unflushed writes are gone.  It restarts from the disk. *)
 Crash(n) ==
     /\ crashes < MaxCrashes /\ crashes' = crashes + 1
     /\ election' = [election EXCEPT ![n] = FreshElection(disk[n])]
@@ -333,7 +333,7 @@ Next == \E n \in Node :
 Spec == Init /\ [][Next]_vars
 
 ------------------------------------------------------------------------------
-(* What must hold in every state (figure 3 of the paper, and the fence rules) *)
+(* Invariants (figure 3 of the paper, and the fence rules) *)
 
 ElectionSafety == \A a, b \in won : a.term = b.term => a.node = b.node
 
@@ -363,12 +363,12 @@ CommittedIsDurable ==    \* on a majority, whichever nodes crash
 BallotBeforeFence == \A n \in Node : log[n].fence <= disk[n].term /\ LastTerm(disk[n].entries) <= disk[n].term
 
 ------------------------------------------------------------------------------
-(* What must be reachable, else the model proves nothing: TLC has to find each of these violated *)
+(* Reachability checks against a vacuous model: TLC must find a violation of each *)
 
-NeverCommitsAfterLeaderCrash ==    \* the leader of term 1 has returned, and its Log is still closed
+NeverCommitsAfterLeaderCrash ==    \* the leader of term 1 has restarted, and its Log is still closed
     ~(crashes > 0 /\ committed[2] > 0 /\ \E w \in won : w.term = 1 /\ log[w.node].fence = 0)
 
-NeverReplacesAnEntry ==    \* not even the one of the former leader
+NeverReplacesAnEntry ==    \* not even the former leader's entry
     ~\E w \in won : /\ w.term = 1 /\ ~IsPrefix(led[1], disk[w.node].entries)
                      /\ ~IsPrefix(disk[w.node].entries, led[1])
 

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The directions in which packages may depend on each other, and what a core must never touch. */
+/** Checks the allowed dependencies between packages, and the APIs that a core must never use. */
 @AnalyzeClasses(packages = "io.murmuration", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {
     private static final String ACTOR = "io.murmuration.actor";
@@ -33,7 +33,7 @@ final class ArchitectureTest {
     private static final String MACHINE = "io.murmuration.machine..";
     private static final String TOP = "io.murmuration";
 
-    /** What the language needs, and nothing that reaches outside: everything else of the JDK is forbidden by name. */
+    /** The JDK classes that the language needs and that have no outside effects. All others are forbidden. */
     private static final List<String> LANGUAGE = List.of("java.", "org.jspecify.annotations.");
 
     private static final Pattern CORE_PACKAGE = Pattern.compile("io\\.murmuration\\.core\\.(\\w+)(\\..*)?");
@@ -216,10 +216,7 @@ final class ArchitectureTest {
             .because("a core performs nothing: it returns effects")
             .allowEmptyShould(true);
 
-    /**
-     * Pekko hands an actor more messages after an Error that ends the process, and half of what it holds may be
-     * changed.
-     */
+    /** Pekko keeps delivering messages after a fatal Error, when the actor's state may be half updated. */
     @ArchTest
     static final ArchRule whatAnErrorHasInterruptedHandlesNothingMore = classes()
             .that(named(

@@ -21,7 +21,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** The code of the pages on members, on explaining, on reads and on many groups, run. */
+/** Runs the code samples of the pages on membership, troubleshooting, reads and multiple groups. */
 final class GroupSamplesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final ActorTestKit KIT = ActorTestKit.create("samples", config());
@@ -100,7 +100,7 @@ final class GroupSamplesTest {
                 .until(() -> join(counter.status()).members().equals(List.of("n1")));
     }
 
-    /** The change is given up after 20 T: within a pause of this test, nobody would see what it waits for. */
+    /** The change is abandoned after 20 T, so a pause of this test could hide what it was waiting for. */
     private void orderAgainIfGivenUp(Replica<Long> counter, AtomicReference<CompletionStage<String>> said) {
         if (said.get().toCompletableFuture().isDone()) {
             said.set(make(counter, List.of("n1", "n2")));

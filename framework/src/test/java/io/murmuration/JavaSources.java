@@ -37,7 +37,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Java files as the JDK's own parser reads them; each question returns its violations as sentences. */
+/** Parses Java files with the JDK's parser. Each check returns its violations as messages. */
 final class JavaSources {
     private final SourceTree tree;
     private final DocTrees trees;
@@ -175,10 +175,7 @@ final class JavaSources {
         });
     }
 
-    /**
-     * What the sources can say: each text, put together where it is concatenated, with {@code value} for what is not
-     * text.
-     */
+    /** All string literals, with concatenations joined and {@code value} in place of each other operand. */
     List<String> texts(String value) {
         return scan(new Visitor() {
             @Override

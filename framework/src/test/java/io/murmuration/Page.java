@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A Markdown page in parts: what it says in code style, what its link labels stand for, and its samples. */
+/** A parsed Markdown page: its code spans, link definitions and samples. */
 final class Page {
     private static final Pattern SPAN = Pattern.compile("(\\[)?`([^`]+)`(?:\\]\\[([^\\]]+)\\])?");
     private static final Pattern LABEL = Pattern.compile("^\\[([^\\]]+)\\]: (\\S+)$");
@@ -21,20 +21,20 @@ final class Page {
     private final List<Sample> samples = new ArrayList<>();
 
     /**
-     * Text in code style.
+     * A code span.
      *
      * @param line its line, from 1
      * @param text the text
-     * @param label the label of the link that it is, or an empty text
+     * @param label its link label, or empty if it is not a link
      */
     record Span(int line, String text, String label) {}
 
     /**
-     * A block of Java.
+     * A code block.
      *
      * @param line its line, from 1
-     * @param file the file that holds it, or an empty text if the page does not say
-     * @param region the name between the marks in that file
+     * @param file its source file, or empty if the page names none
+     * @param region the name in that file's sample markers
      * @param lines the block
      */
     record Sample(int line, String file, String region, List<String> lines) {}
@@ -97,12 +97,12 @@ final class Page {
         return spans;
     }
 
-    /** Lines on which text in code style begins and does not end, or the other way round. */
+    /** The lines with an unmatched backtick. */
     List<Integer> oddLines() {
         return oddLines;
     }
 
-    /** What each label of a link stands for. */
+    /** The target of each link label. */
     Map<String, String> labels() {
         return labels;
     }

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holds the pages to the code: what they show is compiled, what they name exists, and what they quote is said. Text in
- * code style that begins like a type is a name, {@code Type#member} a member; what holds a space is a quotation, in
+ * Checks the docs against the code: samples are compiled, names exist, and quoted messages occur in the sources. A code
+ * span that starts like a type is a name, and {@code Type#member} is a member. A span with a space is a quotation, in
  * which {@link #VALUE} stands for a value.
  */
 final class PagesTest {
@@ -121,7 +121,7 @@ final class PagesTest {
         assertThat(unknown).isEmpty();
     }
 
-    /** A member of a class of tests must be a test: one that has become a helper shows nothing. */
+    /** A named member of a test class must be a test, because a helper proves nothing. */
     private static boolean exists(String name) {
         String type = name.replaceFirst("#.*", "");
         boolean test = name.contains("#") && type.matches("\\w+(Test|IT)");
@@ -174,7 +174,7 @@ final class PagesTest {
         assertThat(wrong).isEmpty();
     }
 
-    /** What is quoted over the end of a line would not be seen. */
+    /** A quotation that spans lines would escape the checks. */
     @Test
     void endsEachQuotationOnItsLine() {
         List<String> open = new ArrayList<>();

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The repository's files as a reader finds them: all modules, without what a build writes. */
+/** The files of all modules in the repository, excluding build output. */
 final class SourceTree {
     private static final Set<String> NOT_OURS =
             Set.of(".git", ".idea", ".vscode", ".settings", "target", "node_modules", "bank-data", "counter-data");
@@ -26,7 +26,7 @@ final class SourceTree {
         this.files = files;
     }
 
-    /** The tree that holds the folder in which this JVM runs; its root is the folder with {@code .mvn}. */
+    /** The tree that contains the working directory. Its root is the directory with {@code .mvn}. */
     static SourceTree here() {
         Path start = Path.of(System.getProperty("basedir", "")).toAbsolutePath();
         for (Path folder = start; folder != null; folder = folder.getParent()) {

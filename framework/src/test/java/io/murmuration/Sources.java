@@ -1,6 +1,6 @@
 package io.murmuration;
 
-/** The repository and its Java files, parsed once for all tests that judge them. */
+/** The repository and its Java files, parsed once for all tests that check them. */
 final class Sources {
     static final SourceTree TREE = SourceTree.here();
     static final JavaSources MAIN = JavaSources.parse(TREE, TREE.java("src/main/java"));

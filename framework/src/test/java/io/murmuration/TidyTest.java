@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Keeps methods and lines small, the API documented and the pages' links whole, over all modules. */
+/** Checks in all modules that methods and lines are short, the API is documented and the docs have no broken links. */
 final class TidyTest {
 
     private static final int METHOD_LINES_MAX = 69;

@@ -25,7 +25,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** The code of the page on watching, run. */
+/** Runs the code samples of the page on streams. */
 class WatchSamplesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final ActorTestKit KIT = ActorTestKit.create("samples", config());

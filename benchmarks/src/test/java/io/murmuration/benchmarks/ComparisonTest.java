@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** The turns and the arithmetic, with a driver whose figures are known. */
+/** Tests the order of the runs and the statistics, using a driver with known results. */
 @DisabledOnOs(OS.WINDOWS)
 final class ComparisonTest {
     private static final String DRIVER = """

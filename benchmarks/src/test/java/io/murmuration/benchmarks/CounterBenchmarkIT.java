@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The benchmark of the cluster runs and reports what it says; no figure is judged. */
+/** Checks that the cluster benchmark runs and reports its results. Performance is not asserted. */
 @Tag("extended")
 final class CounterBenchmarkIT {
     @TempDir
@@ -114,7 +114,7 @@ final class CounterBenchmarkIT {
         assertThat(errors.toString()).contains("Unknown operation \"mix:100\". Use add, read, local, mix");
     }
 
-    /** What was done in a window; which of the nodes read locally is chance. */
+    /** Summarizes a window's workload. It omits which replica was read, because that varies. */
     private static String words(JsonNode window) {
         String by = window.get("askedOn").asText();
         return window.get("nodes").asInt() + " " + window.get("operation").asText() + " "

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The benchmark of the journal runs and reports what it says; no figure is judged. */
+/** Checks that the journal benchmark runs and reports its results. Performance is not asserted. */
 @Tag("extended")
 final class JournalBenchmarkIT {
 

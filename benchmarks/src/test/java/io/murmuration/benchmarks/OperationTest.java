@@ -15,7 +15,7 @@ final class OperationTest {
     void readsAsManyOfAHundredInARowAsItSays(String name, int reads) {
         Operation operation = Operation.of(name);
 
-        // Also where the numbers have run over.
+        // Also after the numbers have overflowed.
         for (int first : new int[] {0, 12_345, Integer.MAX_VALUE - 200}) {
             assertThat(IntStream.range(first, first + 100).filter(operation::reads))
                     .as("from %s on", first)

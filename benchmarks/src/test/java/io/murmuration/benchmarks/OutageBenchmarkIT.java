@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The benchmark of outages runs and reports what it says; no figure is judged. */
+/** Checks that the outage benchmark runs and reports its results. Performance is not asserted. */
 @Tag("extended")
 final class OutageBenchmarkIT {
     @TempDir

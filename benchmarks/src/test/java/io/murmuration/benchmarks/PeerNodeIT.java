@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes of the counters as processes, spoken to over the protocol by which several systems are compared. */
+/** Drives three counter node processes through the protocol that is used to compare several systems. */
 @Tag("extended")
 final class PeerNodeIT {
     private static final Duration START = Duration.ofMinutes(2);
@@ -97,7 +97,7 @@ final class PeerNodeIT {
                 .start();
     }
 
-    /** A port whose neighbours that the nodes use are free, too. */
+    /** Returns a free port such that the nearby ports that the nodes use are also free. */
     private static int freeBase() {
         return IntStream.range(0, 1_000)
                 .map(attempt -> FreePorts.take(1).get(0))

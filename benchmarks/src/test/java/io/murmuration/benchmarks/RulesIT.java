@@ -17,7 +17,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** Each benchmark of a single step runs, without the warm-up and the process of its own that make it one. */
+/** Checks that each microbenchmark runs, without warm-up or a forked JVM. */
 @Tag("extended")
 final class RulesIT {
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Application code that blocks holds up nothing but itself and, if it runs on a state machine, its own group. */
+/** Blocking application code delays only itself and, if it runs in a state machine, its own group. */
 final class BlockedApplicationTest {
     private LocalNodes nodes;
 
@@ -61,7 +61,7 @@ final class BlockedApplicationTest {
                     .systemActorOf(Behaviors.setup(context -> nodes.block(Behaviors.empty())), "a" + i, Props.empty());
         }
         nodes.awaitBlocked(14);
-        // Behind a blocked state machine a status takes long enough for the continuation to be attached in time.
+        // With a blocked state machine, a status request is slow enough for the continuation to be attached in time.
         Replica<?> stuck = murmuration.replicas().stream()
                 .filter(replica -> replica.group().equals("reading0"))
                 .findFirst()

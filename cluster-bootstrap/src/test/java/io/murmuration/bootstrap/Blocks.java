@@ -13,24 +13,24 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A state that can be made as large as a test wants it.
+ * A state that a test can make arbitrarily large.
  *
- * @param counts how often each origin has added, and each name was drawn; never changed
- * @param blocks what was kept, in its order; never changed
+ * @param counts the number of additions per origin and of picks per name; never modified
+ * @param blocks the stored blocks, in order; never modified
  */
 record Blocks(Map<String, Long> counts, List<byte[]> blocks) {
     sealed interface Change {}
 
     /**
-     * One more, answered by the origin's new count.
+     * Increments the origin's count and replies with the new count.
      *
-     * @param origin who adds
-     * @param padding makes the command as large as a test wants it
+     * @param origin the caller
+     * @param padding makes the command as large as a test needs
      */
     record Add(String origin, String padding) implements Change, Command<Long> {}
 
     /**
-     * Keeps a block, and answers how many there are.
+     * Stores a block and replies with the number of blocks.
      *
      * @param block the block
      */
@@ -38,13 +38,13 @@ record Blocks(Map<String, Long> counts, List<byte[]> blocks) {
     record Keep(byte[] block) implements Change, Command<Integer> {}
 
     /**
-     * Draws one of these names, and answers which.
+     * Picks one of the names and replies with it.
      *
-     * @param names the names
+     * @param names the candidates
      */
     record Draw(List<String> names) implements Change, Command<String> {}
 
-    /** How a name is drawn. */
+    /** How a name is picked. */
     enum Lot {
         /** The same on all nodes. */
         FAIR {
@@ -53,7 +53,7 @@ record Blocks(Map<String, Long> counts, List<byte[]> blocks) {
                 return names.get((int) (meta.index() % names.size()));
             }
         },
-        /** Planted: the order of a hash set of objects that have no hash code of their own. */
+        /** Planted bug: depends on the iteration order of a hash set with identity hash codes. */
         IDENTITY {
             @Override
             String draw(List<String> names, Meta meta) {
@@ -62,7 +62,7 @@ record Blocks(Map<String, Long> counts, List<byte[]> blocks) {
                 return tickets.iterator().next().name;
             }
         },
-        /** Planted: a clock. */
+        /** Planted bug: depends on a clock. */
         CLOCK {
             @Override
             String draw(List<String> names, Meta meta) {
@@ -106,7 +106,7 @@ record Blocks(Map<String, Long> counts, List<byte[]> blocks) {
         return new Blocks(next, blocks);
     }
 
-    /** As the children answer it. */
+    /** The format in which child JVMs print it. */
     @Override
     public String toString() {
         return new TreeMap<>(counts).entrySet().stream().map(Object::toString).collect(Collectors.joining(","));

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.zip.CRC32C;
 
-/** A node as a child JVM, with one group of {@link Blocks} that its parent asks, reads and loads. */
+/** A node in a child JVM with one {@link Blocks} group. The parent sends it commands, reads and load. */
 final class BlocksNode {
     /** The padding of each addition. */
     private static final String PADDING = "x".repeat(Integer.getInteger("padding", 0));
@@ -65,7 +65,7 @@ final class BlocksNode {
         return CompletableFuture.completedFuture("done");
     }
 
-    /** Some at a time: their bytes wait in the Gateway. */
+    /** Sends a few at a time, because pending commands take memory in the Gateway. */
     private CompletionStage<String> keep(int count, int bytes) {
         CompletableFuture<String> kept = new CompletableFuture<>();
         keep(new Random(count * 31L + bytes), count, bytes, kept);
@@ -93,7 +93,7 @@ final class BlocksNode {
         });
     }
 
-    /** As many draws as are asked for, some at a time; one whose outcome is unknown counts, too. */
+    /** Sends the requested number of picks, a few at a time. One with an unknown outcome also counts. */
     private CompletionStage<String> draw(int left) {
         if (left == 0) {
             return CompletableFuture.completedFuture("drawn");
@@ -107,14 +107,14 @@ final class BlocksNode {
         return CompletableFuture.allOf(open).exceptionally(failure -> null).thenComposeAsync(none -> draw(left - now));
     }
 
-    /** Computed from the blocks themselves: what was restored is what was kept. */
+    /** Computed from the blocks' contents, to verify that they were restored intact. */
     private static String sum(List<byte[]> kept) {
         CRC32C sum = new CRC32C();
         kept.forEach(sum::update);
         return kept.size() + " " + Long.toHexString(sum.getValue());
     }
 
-    /** What is alive. */
+    /** The size of the live heap. */
     private static String heap() {
         System.gc();
         return String.valueOf(

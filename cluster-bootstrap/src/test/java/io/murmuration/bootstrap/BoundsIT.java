@@ -11,17 +11,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What is in memory is bounded while one node of three hangs and the others write as fast as they can. */
+/** Memory stays bounded while one of three nodes hangs and the others write as fast as they can. */
 @Tag("extended")
 final class BoundsIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(30);
     private static final long MIB = 1 << 20;
-    /** The log, the window of the Machine, what waits in Gateways, and all else: a JVM that idles has 30 MiB alive. */
+    /** Covers the log, the Machine's window, pending commands and the rest; an idle JVM has a live heap of 30 MiB. */
     private static final long ALIVE_MAX = 64 * MIB;
 
     private static final long LOG_BYTES_MAX = 16 * MIB;
-    /** 64 commands of 4 KiB on each of two nodes, a few more than their Gateways take. */
+    /** 64 commands of 4 KiB on each of two nodes, a few more than their Gateways accept. */
     private static final String FLOOD = "flood 64 4096";
 
     private final JvmCluster cluster = JvmCluster.create();
@@ -86,7 +86,7 @@ final class BoundsIT {
         });
     }
 
-    /** The most that a node was seen to hold. */
+    /** The peak memory use observed on a node. */
     private static final class Peak {
         private final JvmNode node;
         private long alive;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Three nodes with a replica each, and one without that asks them. */
+/** Tests a client node without a replica against three nodes with one replica each. */
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -46,7 +46,7 @@ final class ClientIT {
         cluster.close();
     }
 
-    /** The first one, since it asks before the group exists. */
+    /** Runs first, because it sends a command before the group exists. */
     @Test
     @Order(1)
     void asksExactlyOnceAndReadsWhatWasAcknowledgedWhileLeadersDie() throws Exception {
@@ -79,7 +79,7 @@ final class ClientIT {
         });
     }
 
-    /** One of three nodes is dead; any node that is asked must reflect what was acknowledged to this client. */
+    /** With one of three nodes dead, every read must reflect the writes acknowledged to this client. */
     private void readsWhatItAdded() {
         long start = System.nanoTime();
         for (int i = 1; i <= 200; i++) {

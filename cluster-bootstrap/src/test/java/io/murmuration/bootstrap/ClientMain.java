@@ -5,7 +5,7 @@ import io.murmuration.testkit.jvm.JvmChild;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** A node as a child JVM, without a replica of the group that it asks. */
+/** A client node in a child JVM. It has no replica of the group that it calls. */
 final class ClientMain {
     private ClientMain() {}
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One byte of a stopped node's journal changes: the node never serves it, and says where it is and what it means. */
+/** A node whose journal has one corrupt byte never serves the data, and reports the location and the consequence. */
 @Tag("extended")
 class DamagedJournalIT {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -48,7 +48,7 @@ class DamagedJournalIT {
         withoutANodeTheReplicaSaysIt(config, segment);
     }
 
-    /** An application that brings its own ActorSystem goes on, and is told by the replica. */
+    /** An application with its own ActorSystem keeps running, and the replica reports the error. */
     private static void withoutANodeTheReplicaSaysIt(Config config, Path segment) throws Exception {
         ActorSystem<SpawnProtocol.Command> system =
                 ActorSystem.create(SpawnProtocol.create(), MurmurationNode.SYSTEM, config);
@@ -95,7 +95,7 @@ class DamagedJournalIT {
                 "-Dmurmuration.bootstrap.management=off");
     }
 
-    /** One life of the node, in which it counts to ten. */
+    /** Starts the node, counts to ten and stops it. */
     private static String countOn(Config config, String origin) throws Exception {
         MurmurationNode node = MurmurationNode.start(config);
         try {
@@ -115,7 +115,7 @@ class DamagedJournalIT {
         return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
     }
 
-    /** In the middle of what was written, far from a torn tail. */
+    /** Corrupts the middle of the written data, so that it cannot be mistaken for a torn tail. */
     private Path flipAByte() throws IOException {
         Path journal = folder.resolve("n1").resolve("journal");
         Path last;

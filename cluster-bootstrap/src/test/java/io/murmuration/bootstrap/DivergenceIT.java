@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** One node of three diverges from the others: it stops itself, and comes back with their state. */
+/** A replica that diverges from the other two stops itself and recovers with their state. */
 @Tag("extended")
 final class DivergenceIT {
     private static final Duration LONG = TallyNodes.LONG;

@@ -26,7 +26,7 @@ final class ExitDeadlineTest {
         }
     }
 
-    /** Talks until the pipe is full, and blocks then. */
+    /** Writes until the pipe is full, and then blocks. */
     static final class Talker {
         private Talker() {}
 

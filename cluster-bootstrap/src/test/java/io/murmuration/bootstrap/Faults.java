@@ -10,9 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * A child JVM whose disk or fold can be made to hang while it runs. It answers what {@link NodeMain} answers, and more.
- */
+/** A child JVM whose disk or fold can be made to hang. It supports the requests of {@link NodeMain} and a few more. */
 final class Faults {
     private static volatile CompletableFuture<Void> fold = CompletableFuture.completedFuture(null);
 

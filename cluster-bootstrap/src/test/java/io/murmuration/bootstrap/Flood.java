@@ -13,10 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/**
- * Keeps a number of additions open, of a size, as fast as they are answered; who is told to come back later does so.
- * Thread-safe.
- */
+/** Keeps a fixed number of additions of a given size in flight, and backs off when told to retry later. Thread-safe. */
 final class Flood {
     private final Replica<Blocks> blocks;
     private final AtomicLong done = new AtomicLong();
@@ -39,7 +36,7 @@ final class Flood {
         }
     }
 
-    /** Answers how many were carried out, how many were told to come back later, and what else was said. */
+    /** Returns how many were applied, how many were told to retry later, and any other outcomes. */
     CompletionStage<String> end() {
         ended = true;
         return CompletableFuture.allOf(open.toArray(CompletableFuture[]::new))

@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 
-/** The nodes n1 to n3 in the test's own JVM, with a counter group, and what an operator does to their directories. */
+/** Runs nodes n1 to n3 with a counter group in the test's JVM, and performs operator actions on their directories. */
 final class Installation implements AutoCloseable {
 
     static final Duration LONG = Duration.ofSeconds(60);
@@ -137,7 +137,7 @@ final class Installation implements AutoCloseable {
         }
     }
 
-    /** Waits for a finding of a kind that has all these words, and returns its sentence. */
+    /** Waits for a finding of this kind that contains all these words, and returns its message. */
     String awaitFinding(String node, Finding.Kind kind, String... words) {
         AtomicReference<String> sentence = new AtomicReference<>();
         await(() -> assertThat(result(replica(node).explain()).findings()).anySatisfy(finding -> {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes, each with a database of its own in place of the embedded journal: what was acknowledged is there. */
+/** Acknowledged commands survive on three nodes that each use their own database instead of the embedded journal. */
 @Tag("extended")
 final class JdbcJournalIT {
     private static final Duration LONG = TallyNodes.LONG;
@@ -39,7 +39,7 @@ final class JdbcJournalIT {
             "-Dmurmuration.log-bytes-max=16MiB");
     private final List<TallyLoad> loads = new ArrayList<>();
 
-    /** One product, and where each node's database is. */
+    /** A database product, and the location of each node's database. */
     private interface Product {
         String name();
 
@@ -66,7 +66,7 @@ final class JdbcJournalIT {
             return "org.h2.Driver";
         }
 
-        /** Without WRITE_DELAY=0 it answers up to half a second before it writes. */
+        /** Without WRITE_DELAY=0 it acknowledges up to half a second before it writes. */
         @Override
         public String url(JvmNode node) {
             return "jdbc:h2:file:" + cluster.folder(node.name()).resolve("h2") + ";WRITE_DELAY=0";
@@ -160,7 +160,7 @@ final class JdbcJournalIT {
         awaitMore();
     }
 
-    /** The tables as the plugin's makers define them, but not those that a transaction cannot create. */
+    /** Creates the plugin's standard tables, except those that a transaction cannot create. */
     private static String schema(Product product) throws IOException {
         String name = "/schema/" + product.name() + "/" + product.name() + "-create-schema.sql";
         try (InputStream in = JdbcJournalIT.class.getResourceAsStream(name)) {
@@ -205,7 +205,7 @@ final class JdbcJournalIT {
                 .until(() -> TallyNodes.status(follower, "applied") >= applied && TallyNodes.read(follower) != null);
     }
 
-    /** Snapshots are taken, and what they include is deleted: the tables do not grow for ever. */
+    /** Entries that a snapshot covers are deleted, so the tables stay bounded. */
     private void keepsLittle(Product product) throws SQLException {
         for (JvmNode node : nodes.all()) {
             assertThat(TallyNodes.status(node, "snapshot")).as(node.name()).isPositive();

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A large state is taken, pulled, installed and recovered at the default election time-out of 500 ms, while others
- * write: nobody stands for election, and no ask fails. It prints how long each step took.
+ * Snapshots, downloads, installs and recovers a large state under write load, at the default election timeout of 500
+ * ms. No election may start and no command may fail. Prints the duration of each step.
  */
 @Tag("extended")
 final class LargeStateIT {
@@ -45,7 +45,7 @@ final class LargeStateIT {
             TallyNodes nodes = new TallyNodes(
                     cluster,
                     BlocksNode.class,
-                    // Taken on request only, so that each step can be told from the others.
+                    // Snapshots are taken only on request, so that each step can be timed separately.
                     "-Dmurmuration.snapshot-every-bytes=1GiB",
                     "-Dmurmuration.log-bytes-max=2GiB",
                     "-Dmurmuration.tail-bytes-max=0");
@@ -77,7 +77,7 @@ final class LargeStateIT {
 
         away.kill();
         TallyLoad load = new TallyLoad(other, "load");
-        // Or entries would be all that it needs.
+        // Otherwise it could catch up from the log alone.
         await().atMost(LONG).until(() -> load.acknowledged() > 0);
         load.slow(true);
         taken(leader);

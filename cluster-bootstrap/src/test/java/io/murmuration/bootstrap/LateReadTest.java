@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every kind of read that misses its deadline on a sole leader is told the real cause. */
+/** Every kind of read that misses its deadline on a single-node group reports the real cause. */
 final class LateReadTest {
     private static final Duration SHORT = Duration.ofSeconds(2);
 

@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/**
- * Leadership leaves a node whose disk or fold hangs, one that is stopped, and one that an operator names another for.
- */
+/** Leadership transfers when the leader's disk or fold hangs, when the leader stops, and on an operator's request. */
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -65,7 +63,7 @@ final class LeadershipIT {
         return loads;
     }
 
-    /** How long it takes until the others agree on another leader. */
+    /** Returns how long the other nodes take to agree on a new leader. */
     private static Duration anotherLeads(TallyNodes nodes, JvmNode old) {
         long start = System.nanoTime();
         await("another leader")
@@ -144,7 +142,7 @@ final class LeadershipIT {
             Map<String, Long> tally = TallyNodes.awaitEqual(others);
             loads.forEach(load -> load.check(tally));
             assertThat(loads).as("failed asks").allMatch(load -> load.failed() == 0);
-            // An election that nobody handed over for could be as quick: its candidate has another reason.
+            // An election without a transfer could be as fast, but its candidate would report another reason.
             String candidate = (term + 1) + " candidate] role changed (" + leaving.name() + " transfers leadership)";
             assertThat(others)
                     .as("the reason of the candidate")
@@ -156,7 +154,7 @@ final class LeadershipIT {
         shared.close();
     }
 
-    /** With such a T nobody stands in time who waits for it. */
+    /** T is so long that an election after a timeout would be too late. */
     @Test
     void leaderThatIsKilledIsNotWaitedOut() throws Exception {
         Duration patience = Duration.ofSeconds(20);

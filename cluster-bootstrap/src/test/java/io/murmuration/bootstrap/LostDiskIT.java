@@ -18,12 +18,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node of three loses its disk under load: the group goes on, and the node says why it waits and votes nowhere. */
+/**
+ * One of three nodes loses its disk under load. The group continues, and the node reports why it waits and never votes.
+ */
 @Tag("extended")
 final class LostDiskIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final int SOME = 200;
-    /** At least three rounds of elections at the default time-out of 500 ms. */
+    /** At least three rounds of elections at the default timeout of 500 ms. */
     private static final Duration ROUNDS = Duration.ofSeconds(3);
 
     private final JvmCluster cluster = JvmCluster.create();
@@ -54,7 +56,7 @@ final class LostDiskIT {
             saysWhyItWaits(lost);
             loads.forEach(LostDiskIT::awaitMore);
             loads.forEach(load -> load.stop(LONG));
-            // A majority of two: nobody can miss the third.
+            // The majority is two, so the third node is not needed.
             cannotElectWithItsHelp(lost, others.get(0), others.get(1));
             others.get(1).start();
             Map<String, Long> tally = TallyNodes.read(others.get(0));
@@ -83,14 +85,14 @@ final class LostDiskIT {
     private static void cannotElectWithItsHelp(JvmNode lost, JvmNode left, JvmNode stopped) {
         stopped.kill();
 
-        // The one that is left may have led until it misses the other.
+        // The remaining node may stay leader until it notices that the other is gone.
         await().atMost(LONG).until(() -> left.ask("leader").join().equals("null"));
         await().during(ROUNDS).atMost(LONG).until(() -> left.ask("leader").join(), leader -> leader.equals("null"));
         assertThat(left.ask("add alone 1s").join()).matches("(not-applied|unknown) .*");
         assertThat(lost.ask("status").join()).contains("role=waiting", "term=0");
     }
 
-    /** An operator is told once by the node itself, and once by each process that it asks, four times a second. */
+    /** The node logs one line, and so does each process that it contacts, although it retries four times a second. */
     private static void oneLineEach(JvmNode lost, JvmNode member) {
         await().atMost(LONG).until(() -> !warnings(member).isEmpty());
         assertThat(warnings(lost)).singleElement().asString().contains("The group knows " + lost.name() + "#");

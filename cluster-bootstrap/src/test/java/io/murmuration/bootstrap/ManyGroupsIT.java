@@ -85,7 +85,7 @@ final class ManyGroupsIT {
         });
     }
 
-    /** Heartbeats go on, and nothing else: figures for operators, and a bound that only a busy loop would break. */
+    /** Only heartbeats are sent. Prints the cost, and asserts a bound that only a busy loop would exceed. */
     @Test
     @Order(2)
     void idleGroupsWriteNothingAndCostLittle() throws Exception {
@@ -116,7 +116,7 @@ final class ManyGroupsIT {
         });
     }
 
-    /** What was on the disks, and what had been computed, when a span of time began. */
+    /** The disk contents and CPU time at the start of an interval. */
     private record Span(Map<String, String> disks, List<Long> cpu, long begin) {}
 
     private Span span() {

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** A node as a child JVM with as many groups as its parent wants. */
+/** A node in a child JVM that runs the number of groups that its parent specifies. */
 final class ManyGroupsNode {
-    /** One more, unless the fold is to break. */
+    /** Increments the count, or makes the fold fail. */
     record Add(boolean breaks) implements Command<Long> {}
 
     private final MurmurationNode node;
@@ -80,7 +80,7 @@ final class ManyGroupsNode {
                 .handle((count, failure) -> failure == null ? "done " + count : "failed " + failure);
     }
 
-    /** One command to each group, all at once; the answer is how many were carried out. */
+    /** Sends one command to each group concurrently, and returns how many were applied. */
     private CompletionStage<String> addAll() {
         CompletableFuture<Long> sum = CompletableFuture.completedFuture(0L);
         for (Replica<Long> group : groups.values()) {

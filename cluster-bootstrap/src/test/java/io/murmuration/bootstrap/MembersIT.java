@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A group that one node founded grows to five and shrinks again under load; a wiped node is replaced. */
+/** A group bootstrapped on one node grows to five and shrinks again under load, and a wiped node is replaced. */
 @Tag("extended")
 final class MembersIT {
     private static final int SOME = 100;
@@ -91,12 +91,13 @@ final class MembersIT {
         });
     }
 
-    /** It votes: with one of the others away, nothing is committed without it. */
+    /** Checks that it is a voter: with another node down, no commit is possible without it. */
     private static void takesPart(JvmNode wiped, JvmNode other) {
         await().atMost(TallyNodes.LONG)
                 .until(
                         () -> wiped.ask("status").join(),
-                        // A replica that waits to be let in says why. A joint configuration still needs both others.
+                        // A replica that waits to be added reports why. A joint configuration still needs both other
+                        // nodes.
                         status -> status.contains("why=null")
                                 && status.contains("outgoing=[], learners=[]")
                                 && (status.contains("role=follower") || status.contains("role=leader")));

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node is started elsewhere under its name, with its folder: nobody orders anything, and all find it by their
- * cluster.
+ * A node restarts at another address with the same name and data directory. The others find it through Pekko Cluster,
+ * without an admin request.
  */
 @Tag("extended")
 final class MovedNodeIT {
@@ -74,7 +74,7 @@ final class MovedNodeIT {
             n3.kill();
             listensAt(n3, ports.get(0)).start();
 
-            // The member of the cluster that took it in may be n2, and may not have told n1 of it.
+            // It may have joined through n2, which may not have told n1 yet.
             n2.kill();
             // Nothing is committed without it now.
             assertThat(TallyNodes.answer(web, "add moved 90s")).isEqualTo("done 1");
@@ -82,7 +82,7 @@ final class MovedNodeIT {
             load.stop(LONG);
             load.check(TallyNodes.read(n3));
 
-            // Who joins now is told where it is, and may join at all: the place that it left is forgotten.
+            // A node that joins now learns the new address. It can join because the old address has been removed.
             n2.start();
             await().atMost(LONG)
                     .until(
@@ -94,7 +94,7 @@ final class MovedNodeIT {
         });
     }
 
-    /** A cluster takes in nobody, and tells nobody who its members are, while one of them is away. */
+    /** While a member is unreachable, Pekko Cluster admits no node and does not send it the member list. */
     @Test
     void aNodeThatIsRestartedWhileAnotherOneIsAwayFindsTheOthers() throws Exception {
         cluster.run(() -> {

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.cluster.typed.Cluster;
 
-/** A node as a child JVM, with one group that its parent asks and reads. */
+/** A node in a child JVM with one group, to which the parent sends commands and reads. */
 final class NodeMain {
     private static final Duration LONG = Duration.ofMinutes(2);
 
@@ -32,7 +32,7 @@ final class NodeMain {
         });
     }
 
-    /** The cluster members whose end nobody has told of, each with its node's role. */
+    /** The cluster members that are not known to have terminated, each with its node's role. */
     private static CompletionStage<String> places(MurmurationNode node) {
         List<String> places = new ArrayList<>();
         Cluster.get(node.system())

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a node says that cannot start, in a process of its own. */
+/** Tests the errors of a node process that cannot start. */
 @Tag("extended")
 final class NodeStartIT {
     private static final Duration LONG = Duration.ofMinutes(2);
@@ -107,7 +107,7 @@ final class NodeStartIT {
                 .options("-Dbare=true");
     }
 
-    /** A node that must not come up, and what it must say. */
+    /** A node that must fail to start, and the expected error. */
     private record Refusal(String what, JvmNode node, List<String> words) {
         Refusal(String what, JvmNode node) {
             this(what, node, List.of());

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** The error for a port that cannot be bound states the remedy, also behind NAT. */
 final class PortsTest {
-    /** Of the network that is kept for examples (RFC 5737): no machine has it. */
+    /** An address reserved for documentation (RFC 5737), which no machine has. */
     private static final String ELSEWHERE = "192.0.2.1";
 
     @Test

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a load balancer is told while a node starts. */
+/** Tests the readiness check that a load balancer sees while a node starts. */
 final class ReadyCheckTest {
     private static final Duration LONG = Duration.ofSeconds(40);
 

@@ -24,10 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * An older copy takes the place of a node's folder, which nobody should do: the node itself says that it does not
- * count.
- */
+/** A node whose data directory was wrongly restored from an older copy reports that it does not count as a member. */
 @Tag("extended")
 final class RestoredFolderIT {
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node that was restarted takes part again, also where nobody writes, and for longer than Artery's tables last. */
+/** A restarted node rejoins, even in an idle group, and stays connected after Artery renews its compression tables. */
 @Tag("extended")
 final class ReturningNodeIT {
     private static final Duration LONG = TallyNodes.LONG;
-    /** A minute by default: how often Artery makes the table by which it shortens recipients. */
+    /** How often Artery renews its compression table of recipients. The default is one minute. */
     private static final Duration TABLES = Duration.ofSeconds(2);
 
     private final JvmCluster cluster = JvmCluster.create();

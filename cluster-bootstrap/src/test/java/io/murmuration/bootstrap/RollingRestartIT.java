@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each of five nodes is stopped by SIGTERM and started again, one after the other, and nobody who asks sees it. */
+/** Restarts each of five nodes in turn with SIGTERM, and checks that clients see no failure. */
 @Tag("extended")
 final class RollingRestartIT {
     private static final Duration LONG = TallyNodes.LONG;
@@ -24,7 +24,7 @@ final class RollingRestartIT {
 
     private final JvmCluster cluster = JvmCluster.create();
     private final TallyNodes nodes = new TallyNodes(cluster, NodeMain.class, NODES, "n1,n2,n3,n4,n5");
-    /** Asks from beside the group, all the time. */
+    /** A client node that sends commands continuously. */
     private final JvmNode web = cluster.node(
             "web",
             ClientMain.class,
@@ -40,7 +40,7 @@ final class RollingRestartIT {
             "-Dmurmuration.bootstrap.management=off");
 
     private final List<TallyLoad> ended = new ArrayList<>();
-    /** By node, in their order; that of the web last. */
+    /** One load per node, in node order, with the client's load last. */
     private final List<TallyLoad> loads = new ArrayList<>();
 
     @AfterEach
@@ -74,7 +74,7 @@ final class RollingRestartIT {
         });
     }
 
-    /** Tells whether the node led. */
+    /** Returns whether the node was the leader. */
     private boolean restart(int number) {
         JvmNode node = nodes.get(number);
         List<JvmNode> others = nodes.others(node);

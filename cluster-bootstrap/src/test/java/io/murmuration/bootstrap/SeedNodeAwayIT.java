@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The first seed node is away for longer than all that Artery and the cluster wait for. */
+/** The first seed node stays down for longer than every timeout of Artery and Pekko Cluster. */
 @Tag("extended")
 final class SeedNodeAwayIT {
     private static final Duration LONG = TallyNodes.LONG;
@@ -24,8 +24,8 @@ final class SeedNodeAwayIT {
     }
 
     /**
-     * The handshake time-out and the cluster's detection are over in 3 s here. Artery's restart windows stay at their 5
-     * s: shorter ones would count fewer failures and let a lower limit of restarts pass.
+     * The handshake timeout and failure detection take 3 s here. Artery's restart windows stay at 5 s: shorter ones
+     * would count fewer failures and let a lower restart limit pass.
      */
     @Test
     void keepsServingWhileTheFirstSeedNodeIsAway() throws Exception {
@@ -37,7 +37,7 @@ final class SeedNodeAwayIT {
         keepsServing(nodes, Duration.ofSeconds(12));
     }
 
-    /** With the time-outs as they are: 5 s, 20 s and 3 s. */
+    /** With the default timeouts: 5 s, 20 s and 3 s. */
     @Test
     @Tag("slow")
     void keepsServingWhileTheFirstSeedNodeIsAwayForLong() throws Exception {

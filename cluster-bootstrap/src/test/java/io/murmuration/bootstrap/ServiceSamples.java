@@ -5,7 +5,7 @@ import io.murmuration.Replica;
 import io.murmuration.machine.Command;
 import java.time.Duration;
 
-/** What {@code docs/guide/getting-started.md} shows. */
+/** The code samples of {@code docs/guide/getting-started.md}. */
 final class ServiceSamples {
     private ServiceSamples() {}
 

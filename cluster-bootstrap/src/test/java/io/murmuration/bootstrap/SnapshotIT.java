@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Three nodes that take a snapshot each 512 KiB of log and keep nothing that it includes (§7), under load. */
+/** Runs three nodes under load that snapshot after every 512 KiB of log and discard all entries that it covers (§7). */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("extended")
 final class SnapshotIT {
     private static final Duration LONG = TallyNodes.LONG;
-    /** 8 MiB of state, in chunks of 16 KiB: so a pull takes a while. */
+    /** 8 MiB of state in chunks of 16 KiB, so that a download takes a while. */
     private static final String SOME_STATE = "keep 128 65536";
 
     private static final int SOME = 300;
@@ -159,7 +159,7 @@ final class SnapshotIT {
         loads.add(new TallyLoad(node, node.name() + "-" + run));
     }
 
-    /** Loads that take all of the machine would leave nothing to a JVM that starts. */
+    /** Slows the loads, because at full speed they would starve a starting JVM of CPU. */
     private void returns(JvmNode node) {
         loads.forEach(load -> load.slow(true));
         node.start();
@@ -173,7 +173,7 @@ final class SnapshotIT {
         });
     }
 
-    /** What anybody had until now is then in a snapshot, and its entries are gone. */
+    /** Afterwards, all earlier entries are covered by a snapshot and removed from the log. */
     private static void awaitNewSnapshot(JvmNode node) {
         long last = TallyNodes.status(node, "last");
         await().atMost(LONG).until(() -> TallyNodes.status(node, "snapshot") > last);
@@ -190,7 +190,7 @@ final class SnapshotIT {
         return status.contains("role=follower") || status.contains("role=leader");
     }
 
-    /** Ends the load: all nodes have the same, each acknowledged addition once. */
+    /** Stops the load and checks that all nodes have the same state, with each acknowledged addition applied once. */
     private void end() {
         loads.forEach(load -> load.stop(LONG));
         Map<String, Long> tally = TallyNodes.read(nodes.get(1));

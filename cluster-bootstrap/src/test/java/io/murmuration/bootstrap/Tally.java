@@ -9,15 +9,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Counts what each origin has added.
+ * Counts the additions of each origin.
  *
- * @param counts how often, by origin; never changed
+ * @param counts the count per origin; never modified
  */
 record Tally(Map<String, Long> counts) {
     /**
-     * One more, answered by the origin's new count.
+     * Increments the origin's count and replies with the new count.
      *
-     * @param origin who adds
+     * @param origin the caller
      */
     record Add(String origin) implements Command<Long> {}
 
@@ -29,10 +29,10 @@ record Tally(Map<String, Long> counts) {
     record CountOf(String origin) implements Question, Query<Long> {}
     // sample queries ends
 
-    /** A question that cannot be answered. */
+    /** A query that always fails. */
     record Broken(String why) implements Question, Query<Long> {}
 
-    /** An answer of so many characters. */
+    /** A query whose reply has the given length. */
     record Sheet(int characters) implements Question, Query<String> {}
 
     // sample answering begins
@@ -52,7 +52,7 @@ record Tally(Map<String, Long> counts) {
     }
     // sample answering ends
 
-    /** As the children answer it. */
+    /** The format in which child JVMs print it. */
     @Override
     public String toString() {
         return new TreeMap<>(counts).entrySet().stream().map(Object::toString).collect(Collectors.joining(","));

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Keeps a number of additions open on one node, under an origin of its own, and remembers what was answered. Of one
- * origin each count is answered once: an addition that took effect twice leaves a count that nobody was told of.
+ * Keeps a fixed number of additions in flight on one node, under its own origin, and records the replies. Each count of
+ * an origin is returned once, so an addition that was applied twice leaves a gap in the replies.
  */
 final class TallyLoad {
     private static final int OPEN = 16;
@@ -68,7 +68,7 @@ final class TallyLoad {
         });
     }
 
-    /** Loads that take all of the machine would leave nothing to a JVM that starts. */
+    /** Slows the load, because at full speed it would starve a starting JVM of CPU. */
     void slow(boolean on) {
         slowed = on;
     }
@@ -98,7 +98,7 @@ final class TallyLoad {
         }
     }
 
-    /** No new additions; returns when the open ones are answered. */
+    /** Stops sending, and waits for the additions in flight. */
     void stop(Duration within) {
         stopped = true;
         assertThat(CompletableFuture.allOf(loops.toArray(CompletableFuture[]::new)))
@@ -115,7 +115,7 @@ final class TallyLoad {
         return notApplied + unknown;
     }
 
-    /** The longest time without a success since this was last asked. */
+    /** The longest time without a success since the last call. */
     synchronized Duration longestGap() {
         Duration gap = longestGap;
         longestGap = Duration.ZERO;
@@ -131,7 +131,7 @@ final class TallyLoad {
         return loops.stream().allMatch(CompletableFuture::isDone);
     }
 
-    /** What was acknowledged is there once; what is unknown is there once or not at all. */
+    /** Checks that acknowledged additions were applied once, and those with an unknown outcome at most once. */
     synchronized void check(Map<String, Long> tally) {
         long count = tally.getOrDefault(origin, 0L);
         assertThat(oddities).as(origin).isEmpty();

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Child JVMs that keep one tally; three, unless the test says how many. */
+/** Child JVMs that replicate one {@link Tally}. There are three by default. */
 final class TallyNodes {
     static final Duration LONG = Duration.ofMinutes(2);
     private static final int TERMINATED = 143;
@@ -28,12 +28,12 @@ final class TallyNodes {
         this(cluster, NodeMain.class, more);
     }
 
-    /** Of another class, which answers what is asked here as {@link NodeMain} does. */
+    /** Uses another main class, which must support the same requests as {@link NodeMain}. */
     TallyNodes(JvmCluster cluster, Class<?> main, String... more) {
         this(cluster, main, 3, "n1,n2,n3", more);
     }
 
-    /** As many as named, n1 to n9, of which some found the group. */
+    /** Uses the given nodes, n1 to n9, some of which bootstrap the group. */
     TallyNodes(JvmCluster cluster, Class<?> main, int count, String founders, String... more) {
         List<Integer> ports = FreePorts.take(count);
         addresses = IntStream.rangeClosed(1, count)
@@ -55,24 +55,24 @@ final class TallyNodes {
         }
     }
 
-    /** A node is to lead if it can. To be called before it starts. */
+    /** Makes a node the preferred leader. Call it before the node starts. */
     void prefer(int number) {
         get(number).options("-Dmurmuration.priority=10");
     }
 
-    /** Starts those that do not run, at once, and waits for all. */
+    /** Starts the stopped nodes concurrently and waits for all of them. */
     void start() {
         nodes.stream().filter(node -> !node.isRunning()).forEach(JvmNode::begin);
         nodes.forEach(node -> node.awaitReady(LONG));
     }
 
-    /** Waits for the end, in order, of a node that SIGTERM was sent to. */
+    /** Waits for the graceful shutdown of a node that received SIGTERM. */
     static void awaitTerminated(JvmNode node) {
         assertThat(node.awaitExit(LONG)).as(node.output()).isEqualTo(TERMINATED);
         assertThat(node.output()).doesNotContain("halting the JVM");
     }
 
-    /** Where they are, as the option says it. */
+    /** The nodes' addresses, in the format of the option. */
     String addresses() {
         return addresses;
     }
@@ -89,7 +89,7 @@ final class TallyNodes {
         return nodes.stream().filter(other -> other != node).toList();
     }
 
-    /** The node that these nodes agree to be led by. */
+    /** The leader that these nodes agree on. */
     JvmNode leader(List<JvmNode> asked) {
         return await().atMost(LONG).until(() -> agreed(asked), leader -> leader != null);
     }
@@ -108,7 +108,7 @@ final class TallyNodes {
         return parse(await().atMost(LONG).until(() -> node.ask("read").join(), answer -> !answer.startsWith("!")));
     }
 
-    /** Waits until these nodes' own states show the same up to the same index. */
+    /** Waits until these nodes have the same local state at the same index. */
     static Map<String, Long> awaitEqual(List<JvmNode> asked) {
         List<String> seen = await().atMost(LONG)
                 .until(
@@ -116,7 +116,7 @@ final class TallyNodes {
                                 .map(node -> node.ask("local").join())
                                 .distinct()
                                 .toList(),
-                        // A replica that is being started says so by "!".
+                        // A replica that is still starting replies with "!".
                         states -> states.size() == 1 && !states.get(0).startsWith("!"));
         return parse(seen.get(0));
     }
@@ -127,7 +127,7 @@ final class TallyNodes {
         return answer;
     }
 
-    /** A number of a node's status. */
+    /** Returns a numeric field of a node's status. */
     static long status(JvmNode node, String component) {
         String status = answer(node, "status");
         Matcher found = Pattern.compile("[\\[ ]" + component + "=(\\d+)").matcher(status);

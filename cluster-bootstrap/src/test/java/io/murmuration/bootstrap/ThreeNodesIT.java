@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Three nodes as they are by default, and one tally that all tests share: each counts under origins of its own. */
+/** Tests three nodes with default settings. All tests share one tally, and each uses its own origins. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ThreeNodesIT {
@@ -148,7 +148,7 @@ final class ThreeNodesIT {
         loads.add(new TallyLoad(node, node.name() + "-" + run));
     }
 
-    /** Each of these loads makes headway. */
+    /** Waits until each of these loads makes progress. */
     private static void awaitMore(List<TallyLoad> loads) {
         Map<TallyLoad, Integer> before =
                 loads.stream().collect(Collectors.toMap(load -> load, TallyLoad::acknowledged));

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The real disk of this process, whose forces can be made to hang. */
+/** Wraps the process's real disk so that its fsyncs can be made to hang. */
 public final class StallingDisk implements Disk {
     private static final Object GATE = new Object();
     private static boolean stalled;
@@ -17,12 +17,12 @@ public final class StallingDisk implements Disk {
         this.disk = disk;
     }
 
-    /** To be called before the storage is opened. */
+    /** Call this before the storage is opened. */
     public static void install() {
         MurmurationStorage.disks = StallingDisk::new;
     }
 
-    /** From now on forces hang, or go on. */
+    /** Makes fsyncs hang or resume. */
     public static void stall(boolean on) {
         synchronized (GATE) {
             stalled = on;

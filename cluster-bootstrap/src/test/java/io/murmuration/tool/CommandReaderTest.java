@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands are decoded where their classes are there, and shown as they are where not. */
+/** Commands are decoded if their classes are available, and shown raw otherwise. */
 final class CommandReaderTest {
     private static final int CBOR = 7713;
     private static final int JACKSON_JSON = 31;
@@ -40,7 +40,7 @@ final class CommandReaderTest {
         }
     }
 
-    /** Says when it is initialized. */
+    /** Records when its class is initialized. */
     static final class NoCommand {
         static {
             System.setProperty(INITIALIZED, "yes");

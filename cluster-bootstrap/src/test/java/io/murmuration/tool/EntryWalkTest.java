@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Only what counts is shown of a log, unless all records are asked for. */
+/** Only the effective entries of a log are shown, unless all records are requested. */
 final class EntryWalkTest {
     private static final Name NAME = Name.of("murmuration|tally|n1").orElseThrow();
     private static final Peer SELF = new Peer("n1", new UUID(1, 2));
@@ -58,7 +58,7 @@ final class EntryWalkTest {
         system.terminate();
     }
 
-    /** What is handed on, in words. */
+    /** Records the walk's output as text. */
     private static final class Shown implements EntryWalk.Sink {
         private final List<String> lines = new ArrayList<>();
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The command line, over the folder that a real node has left. */
+/** Runs the CLI on a data directory that a real node wrote. */
 final class JournalCommandIT {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -59,7 +59,7 @@ final class JournalCommandIT {
         }
     }
 
-    /** What a run of the command line has given. */
+    /** The result of one CLI run. */
     private record Answer(int code, String out, String err) {
         List<String> lines() {
             return out.lines().toList();
@@ -125,7 +125,7 @@ final class JournalCommandIT {
         }
     }
 
-    /** What is in a folder, byte for byte, with the times of change. */
+    /** The contents and modification times of the files in a directory. */
     private static Map<String, List<Object>> image(Path of) throws IOException {
         Map<String, List<Object>> image = new TreeMap<>();
         try (Stream<Path> files = Files.walk(of)) {
@@ -159,7 +159,7 @@ final class JournalCommandIT {
         }
     }
 
-    /** In the middle of what was written, far from a torn tail. */
+    /** Corrupts the middle of the written data, so that it cannot be mistaken for a torn tail. */
     private static Path flipAByte(Path of) throws IOException {
         Path last = newestSegment(of);
         byte[] bytes = Files.readAllBytes(last);

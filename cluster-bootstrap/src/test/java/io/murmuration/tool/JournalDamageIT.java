@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * The command line tells each kind of damage from the others: with the file, the offset, the group and the range of
- * indices that is lost, which is all of the log that it can no longer print, and nothing else.
+ * The CLI distinguishes each kind of corruption. It reports the file, the offset, the group and the range of lost
+ * indices, which is exactly the part of the log that it can no longer print.
  */
 final class JournalDamageIT {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -42,9 +42,9 @@ final class JournalDamageIT {
     @TempDir
     private static Path parent;
 
-    /** What a node has written, in several segments; nobody changes it. */
+    /** A node's data directory with several segments. Tests never modify it. */
     private static Path folder;
-    /** The second segment, and what was in it when the node had written only the beginning of it. */
+    /** The second segment, and an earlier copy from when only its beginning was written. */
     private static Path second;
 
     private static byte[] secondWhenItWasYoung;
@@ -98,7 +98,7 @@ final class JournalDamageIT {
         return all.get(all.size() - 1);
     }
 
-    /** Up to where records are written in a segment, as the intact folder says. */
+    /** The end offset of the records in a segment of the intact directory. */
     private static int used(Path segment) throws IOException {
         for (JsonNode each : JSON.readTree(run("inspect", folder, "--json").out).path("segments")) {
             if (Path.of(each.path("file").asText()).getFileName().equals(segment.getFileName())) {
@@ -108,7 +108,7 @@ final class JournalDamageIT {
         throw new AssertionError("no segment " + segment);
     }
 
-    /** What a run of the command line has given. */
+    /** The result of one CLI run. */
     private record Answer(int code, String out) {}
 
     private static Answer run(Object... arguments) {
@@ -136,7 +136,10 @@ final class JournalDamageIT {
         return indices;
     }
 
-    /** {@code words} are in the finding about the file; every index of the log is either printed or told as lost. */
+    /**
+     * Checks that the file's finding contains {@code words}, and that every index is either printed or reported as
+     * lost.
+     */
     private static void assertDamaged(Path of, Path file, String words) throws IOException {
         Answer text = verified(of);
         JsonNode json = JSON.readTree(run("verify", of, "--json").out);

@@ -59,9 +59,8 @@ final class PaperSection541Test {
         assertThat(granted(new EntryId(6, 3), new EntryId(7, 3))).isFalse();
     }
 
-    // Figure 2: "Updated on stable storage before responding to RPCs". The vote is decided on the log as it is behind
-    // the
-    // fence of the candidate's term, so no entry of an older leader can be acknowledged in between.
+    // Figure 2: "Updated on stable storage before responding to RPCs". The vote is decided on the log as it is after
+    // the fence is raised to the candidate's term, so no entry of an older leader can be acknowledged in between.
     @Test
     void voteRespondsOnlyFromStableStorageAndBehindTheFence() {
         EntryId end = new EntryId(5, 3);

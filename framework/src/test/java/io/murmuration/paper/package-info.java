@@ -1,4 +1,4 @@
-/** Sentences of the Raft paper, each with the test that holds this implementation to it. */
+/** Sentences of the Raft paper, each with the test that checks it in this implementation. */
 @NullMarked
 package io.murmuration.paper;
 

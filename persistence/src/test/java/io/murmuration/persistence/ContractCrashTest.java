@@ -14,12 +14,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each rule of the journal's contract, with the process ended or the power cut at every operation of the disk. */
+/** Checks each rule of the journal's contract with a crash or a power failure at every disk operation. */
 final class ContractCrashTest {
 
     private static final long ALL = Long.MAX_VALUE;
 
-    /** A rule as the steps that show it; what must be found after each is what {@link JournalScript} derives. */
+    /** A rule as a list of steps. {@link JournalScript} derives the expected contents after each. */
     enum Rule {
         REPLAYS_WHAT_WAS_WRITTEN(List.of()),
         DELETES_INCLUSIVELY(List.of(delete("a", 3))),
@@ -37,7 +37,7 @@ final class ContractCrashTest {
         private final List<Step> steps;
 
         Rule(List<Step> own) {
-            // Five events, the last two in one atomic write, as the kit of Pekko begins.
+            // Five events, the last two in one atomic write, as Pekko's compatibility kit does.
             List<Step> all =
                     new ArrayList<>(List.of(write("a", 1, 1), write("a", 2, 1), write("a", 3, 1), write("a", 4, 2)));
             all.addAll(own);

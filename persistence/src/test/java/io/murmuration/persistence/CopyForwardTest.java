@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
-/** Live records leave mostly dead segments; nothing is lost by it, and no more is written than was promised. */
+/** Live records are copied out of mostly dead segments, without loss and within the bound on bytes written. */
 final class CopyForwardTest {
 
     private static final long SMALL = 1000;

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import java.util.zip.Checksum;
 import org.junit.jupiter.api.Test;
 
-/** Ends a scripted run at every operation of the disk and checks what is found afterwards. */
+/** Crashes a scripted run at every disk operation and checks the recovered contents. */
 final class CrashAtEveryOperationTest {
 
     private static final int STEPS = 28;
@@ -33,7 +33,7 @@ final class CrashAtEveryOperationTest {
         int operations = whole.operations().size();
 
         List<String> wrong = Collections.synchronizedList(new ArrayList<>());
-        // On all processors: each case has a disk of its own, and mostly waits for its journal's thread.
+        // Runs in parallel: each case has its own disk and mostly waits for its journal's thread.
         int cases = IntStream.range(0, operations)
                 .parallel()
                 .map(at -> {
@@ -64,7 +64,7 @@ final class CrashAtEveryOperationTest {
         List<String> wrong = new ArrayList<>();
         int cases = 0;
         for (int at = 0; at < operations.size(); at++) {
-            // The points at which names change, where two processes' unforced changes may mix.
+            // The points at which directory entries change, where two processes' unsynced changes may mix.
             if (!operations.get(at).startsWith("rename") && !operations.get(at).startsWith("delete")) {
                 continue;
             }
@@ -177,7 +177,7 @@ final class CrashAtEveryOperationTest {
         assertThat(wrong).hasSizeGreaterThan(5);
     }
 
-    /** A checksum that fits everything. */
+    /** A checksum that matches any data. */
     private static final class NoChecksum implements Checksum {
 
         @Override

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A torn tail is cut and reported; any other damage is refused with the file and the offset. */
+/** A torn tail is truncated and reported. Any other corruption is refused with the file and the offset. */
 final class DamageTest {
 
     private static final long ONE_SEGMENT = 1 << 20;
@@ -47,7 +47,7 @@ final class DamageTest {
 
                 try (LogCapture log = new LogCapture(Recovery.class);
                         Storage storage = open(torn, ONE_SEGMENT)) {
-                    // Bytes that are zero anyway are not missed when they are zero again.
+                    // Zeroing bytes that are already zero changes nothing.
                     assertThat(events(storage, "a"))
                             .as("torn at %d", at)
                             .containsExactly(

@@ -14,15 +14,16 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a disk holds: what every process reads, what would survive a power failure, and what lies between.
+ * The contents of a simulated disk: the visible data, the durable data and the writes in between.
  *
- * <p>What was not forced survives in part at best: bytes in sectors of 512, names one by one. Not thread-safe.
+ * <p>Without an fsync, data survives only partly, if at all: bytes in sectors of 512, and directory entries
+ * individually. Not thread-safe.
  */
 final class DiskImage {
 
     private static final int SECTOR = 512;
 
-    /** What is left of what was not forced when the power comes back. */
+    /** Which unsynced data survives a power failure. */
     enum Outage {
         DROP_UNFORCED,
         KEEP_ALL,
@@ -33,7 +34,7 @@ final class DiskImage {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Write(long position, byte[] bytes) {}
 
-    /** A file's content: what everyone reads, what would survive, and what lies between. */
+    /** A file's visible content, its durable content, and the writes in between. */
     static final class Inode {
         byte[] cache = new byte[0];
         byte[] durable = new byte[0];
@@ -57,9 +58,7 @@ final class DiskImage {
         folders.addAll(existingFolders);
     }
 
-    /**
-     * A process that was killed leaves the page cache behind: nothing is lost, and nothing is more durable than it was.
-     */
+    /** The disk after a process kill. The page cache survives, so nothing is lost and nothing becomes durable. */
     DiskImage afterKill() {
         DiskImage next = new DiskImage(folders);
         next.unforcedFolders.addAll(unforcedFolders);
@@ -84,7 +83,7 @@ final class DiskImage {
         });
     }
 
-    /** What a machine finds when the power comes back. */
+    /** The disk after a power failure. */
     DiskImage afterPowerFailure(Outage outage, long seed) {
         Random random = new Random(seed);
         DiskImage next = new DiskImage(folders);
@@ -146,7 +145,7 @@ final class DiskImage {
         return content;
     }
 
-    /** Makes the names in a folder durable. */
+    /** Makes a directory's entries durable. */
     void forceNames(Path folder) {
         unforcedFolders.removeIf(created -> folder.equals(created.getParent()));
         for (NameChange change : List.copyOf(unforcedNames)) {
@@ -158,7 +157,7 @@ final class DiskImage {
         }
     }
 
-    /** Changes bytes of a file behind everyone's back. */
+    /** Changes a file's bytes directly, to simulate corruption. */
     void tamper(Path file, UnaryOperator<byte[]> change) {
         Inode inode = inode(file);
         inode.cache = change.apply(inode.cache.clone());

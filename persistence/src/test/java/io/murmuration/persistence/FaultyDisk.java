@@ -15,11 +15,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * A disk in memory that knows what was forced, counts its operations and fails or stops at any of them.
+ * An in-memory disk that tracks fsyncs, counts its operations and can fail or crash at any of them.
  *
- * <p>As unkind as the real thing: what was not forced may be lost, kept, or kept in part, bytes in sectors of 512 and
- * names one by one; a force that failed has dropped what it should have stored and the next one will not find it
- * (ATC'20).
+ * <p>As on a real disk, data without an fsync may be lost, kept or partly kept: bytes in sectors of 512, and directory
+ * entries individually. A failed fsync drops its data, and the next one does not write it (ATC'20).
  */
 final class FaultyDisk implements Disk {
 
@@ -27,15 +26,15 @@ final class FaultyDisk implements Disk {
     enum Fault {
         /** The process dies before the operation takes effect. */
         CRASH_BEFORE,
-        /** The process dies after the operation took effect, before it hears of it. */
+        /** The process dies after the operation took effect, before the call returns. */
         CRASH_AFTER,
         /** The process dies in the middle of a write. */
         CRASH_WITHIN,
         /** The operation fails without effect. */
         FAIL,
-        /** A write takes half of the bytes and says so. */
+        /** A write stores half of the bytes and returns that count. */
         SHORT,
-        /** A write takes half of the bytes, then the disk is full for good. */
+        /** A write stores half of the bytes, and then the disk stays full. */
         FULL
     }
 
@@ -83,7 +82,7 @@ final class FaultyDisk implements Disk {
         return this;
     }
 
-    /** From now on force returns at once and does nothing: the lie that the checker must find. */
+    /** Makes every later fsync a no-op, a fault that the checker must detect. */
     FaultyDisk ignoringForce() {
         forceIgnored = true;
         return this;
@@ -97,7 +96,7 @@ final class FaultyDisk implements Disk {
         return crashed;
     }
 
-    /** How often force was called on a file whose force had failed. */
+    /** How often a file was fsynced again after a failed fsync. */
     synchronized int secondForces() {
         return secondForces;
     }
@@ -107,19 +106,17 @@ final class FaultyDisk implements Disk {
         crashed = true;
     }
 
-    /**
-     * A process that was killed leaves the page cache behind: nothing is lost, and nothing is more durable than it was.
-     */
+    /** The disk after a process kill. The page cache survives, so nothing is lost and nothing becomes durable. */
     synchronized FaultyDisk afterKill() {
         return new FaultyDisk(image.afterKill(), forceIgnored);
     }
 
-    /** What a machine finds when the power comes back. */
+    /** The disk after a power failure. */
     synchronized FaultyDisk afterPowerFailure(DiskImage.Outage outage, long seed) {
         return new FaultyDisk(image.afterPowerFailure(outage, seed), forceIgnored);
     }
 
-    /** Changes bytes of a file behind everyone's back. */
+    /** Changes a file's bytes directly, to simulate corruption. */
     synchronized void tamper(Path file, UnaryOperator<byte[]> change) {
         image.tamper(file, change);
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A disk whose forces can be held back, or fail, and are counted. */
+/** A disk that counts its fsyncs and can delay or fail them. */
 final class GatedDisk implements Disk {
 
     private final Disk disk;
@@ -23,7 +23,7 @@ final class GatedDisk implements Disk {
         this.disk = disk;
     }
 
-    /** From now on a force waits until the latch is counted down. */
+    /** Makes later fsyncs wait until the latch is counted down. */
     CountDownLatch holdForces() {
         CountDownLatch latch = new CountDownLatch(1);
         arrived = new CountDownLatch(1);
@@ -37,7 +37,7 @@ final class GatedDisk implements Disk {
         }
     }
 
-    /** From now on each force fails. */
+    /** Makes every later fsync fail. */
     void failForces() {
         broken = true;
     }

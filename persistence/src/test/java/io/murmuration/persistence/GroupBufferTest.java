@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** How much memory a group takes on its way to the disk, and how often it is moved. */
+/** Tests how much memory a write group's buffer uses and how often it is copied. */
 final class GroupBufferTest {
 
     private static final int MOVES_MAX = 10;

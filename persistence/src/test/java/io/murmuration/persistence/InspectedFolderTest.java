@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An inspection of a folder on a real disk: who may look, and that looking leaves no trace. */
+/** Tests when a directory on a real disk may be inspected, and that an inspection changes nothing. */
 final class InspectedFolderTest {
 
     @TempDir
@@ -32,7 +32,7 @@ final class InspectedFolderTest {
         return folder;
     }
 
-    /** What is in a folder, byte for byte, with the times of change. */
+    /** The contents and modification times of the files in a directory. */
     private static Map<String, List<Object>> image(Path folder) throws IOException {
         Map<String, List<Object>> image = new TreeMap<>();
         try (Stream<Path> files = Files.walk(folder)) {
@@ -116,7 +116,7 @@ final class InspectedFolderTest {
                 .close();
     }
 
-    /** Another process that tries for the lock; while it holds it, this one is refused. */
+    /** Tries to take the lock from another process. While that one holds it, this process is refused. */
     private String lockFromAnotherProcess(Path folder, boolean expectRefusal) throws Exception {
         Process other = new ProcessBuilder(StorageTest.LockHolder.command(folder))
                 .redirectErrorStream(true)

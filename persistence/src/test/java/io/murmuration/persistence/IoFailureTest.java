@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The first I/O error ends the journal; what was confirmed before stays, and nothing is confirmed after. */
+/** The first I/O error stops the journal. Acknowledged writes survive, and no later write is acknowledged. */
 final class IoFailureTest {
 
     private static final int STEPS = 24;
@@ -107,9 +107,7 @@ final class IoFailureTest {
         return whole.operations();
     }
 
-    /**
-     * Goes on calling although everything fails, as a caller does that has not noticed yet; counts what was confirmed.
-     */
+    /** Keeps writing despite failures, like a caller that has not noticed them, and counts the acknowledged writes. */
     private static int writeManyEvents(FaultyDisk disk) throws IOException {
         int confirmed = 0;
         try (Storage storage = JournalFixture.open(disk, 700)) {

@@ -15,8 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Durable appends per second through the engine, beside a bare loop of write and force on a preallocated file of the
- * same disk. Run it with the folder to use; each line is a round of two seconds, bare and journal in turn.
+ * Measures the journal's durable appends per second against a bare write-and-fsync loop on a preallocated file on the
+ * same disk. Takes the directory as its argument. Each line is a two-second round; the bare loop and the journal
+ * alternate.
  */
 public final class JournalBenchmark {
 
@@ -32,7 +33,7 @@ public final class JournalBenchmark {
     /**
      * Runs the benchmark.
      *
-     * @param args the folder in which files are made and removed
+     * @param args the directory in which files are made and removed
      * @throws IOException if the disk fails
      */
     public static void main(String[] args) throws Exception {

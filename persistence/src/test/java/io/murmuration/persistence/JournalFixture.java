@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.zip.CRC32C;
 
-/** Short ways to write to a journal on a faulty disk and to read it back. */
+/** Helpers that write to a journal on a faulty disk and read it back. */
 final class JournalFixture {
 
     static final Path FOLDER = JournalScript.FOLDER;

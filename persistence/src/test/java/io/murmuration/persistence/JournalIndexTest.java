@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Which segments hold nothing any more: it is asked after each write, and looked for only when it may have changed. */
+/**
+ * Tests the detection of empty segments, which is queried after each write but recomputed only after a possible change.
+ */
 final class JournalIndexTest {
     private final JournalIndex index = new JournalIndex();
 

@@ -30,7 +30,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * An inspection tells what a start would serve, finds damage where a start finds it and beyond, and changes nothing.
+ * An inspection reports what recovery would serve, finds all corruption that recovery finds and more, and changes
+ * nothing.
  */
 final class JournalInspectionTest {
 
@@ -170,9 +171,7 @@ final class JournalInspectionTest {
                 .isEqualTo(inspect(disk).streams().get(0).bytes());
     }
 
-    /**
-     * The rule by which a flipped bit is damage is the start's own: for each byte of each segment both say the same.
-     */
+    /** For a flipped bit in any byte of any segment, inspection and recovery agree on whether it is corruption. */
     @Test
     void agreesWithAStartOnEveryFlippedBit() throws Exception {
         FaultyDisk disk = severalSegments();
@@ -537,7 +536,7 @@ final class JournalInspectionTest {
                 .satisfies(damage -> assertThat(damage.wayOut()).contains("A node ignores it"));
     }
 
-    /** Whatever was written, deleted and copied forward: what is read of it when it is damaged is part of the same. */
+    /** After any writes, deletions and copies, a corrupt journal yields a subset of what the intact one does. */
     @Test
     void readsOfADamagedJournalNothingButWhatWasThere() throws Exception {
         FaultyDisk disk = JournalScript.emptyDisk();

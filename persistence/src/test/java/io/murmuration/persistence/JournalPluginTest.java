@@ -158,7 +158,7 @@ final class JournalPluginTest {
             send(AtomicWrite.apply(event("group-" + i, small, 1)));
             send(AtomicWrite.apply(event("group-" + i, large, 2)));
         }
-        // Behind all of them: what is refused is answered at once, and what is taken when it is stored.
+        // Queued after all of them: rejected writes are answered immediately, and accepted ones once they are stored.
         send(AtomicWrite.apply(event("last", "an event", 1)));
 
         held.countDown();
@@ -171,7 +171,7 @@ final class JournalPluginTest {
         }
     }
 
-    /** As who ends the process does, which waits for actors that wait for their writes. */
+    /** Like the process's shutdown, which waits for actors that wait for their writes. */
     @Test
     void whoIsToldThatTheJournalHasFailedMayWaitForWhatWasWritten() throws Exception {
         CountDownLatch mayEnd = new CountDownLatch(1);
@@ -191,7 +191,7 @@ final class JournalPluginTest {
         await(ended);
     }
 
-    /** Where an application waits for something else, its journal must not seem to hang. */
+    /** An application that blocks its dispatcher must not make the journal appear to hang. */
     @Test
     void storesWhileThePoolOfAllActorsIsBlocked() throws Exception {
         CountDownLatch blocked = new CountDownLatch(1);

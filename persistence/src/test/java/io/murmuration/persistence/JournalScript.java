@@ -18,9 +18,9 @@ import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fixed series of writes, deletions and restarts on a faulty disk, and what must be found after it was cut short.
+ * A fixed series of writes, deletions and restarts on a faulty disk, with the expected contents after an interruption.
  *
- * <p>Each step waits for its answer, so at most one step is unconfirmed when a fault ends the run.
+ * <p>Each step waits for its reply, so at most one step is unacknowledged when a fault ends the run.
  */
 final class JournalScript {
 
@@ -154,7 +154,7 @@ final class JournalScript {
             }
             copiedBytes += storage.journal().copiedBytes();
             storage.close();
-            // It may fail behind the last answer.
+            // It may fail after the last reply.
             failure = failure == null ? storage.journal().failure() : failure;
             return new Outcome(List.of(confirmed), done, failure, copiedBytes);
         } catch (FaultyDisk.Crashed | StorageException | IOException | ExecutionException e) {
@@ -225,7 +225,7 @@ final class JournalScript {
         return journal.deleteTo(delete.persistenceId(), delete.to());
     }
 
-    /** What a journal says it holds. */
+    /** Reads a journal's contents. */
     static Map<String, View> read(Storage storage) throws ExecutionException {
         Map<String, View> found = new TreeMap<>();
         for (String id : List.of("murmuration|bank|n1", "a", "quiet")) {
@@ -240,7 +240,9 @@ final class JournalScript {
         return found;
     }
 
-    /** Opens the disk, reads everything, writes one more event, opens again and finds it: the journal can go on. */
+    /**
+     * Checks that the journal is still usable: opens it, reads everything, writes an event, reopens it and finds it.
+     */
     Map<String, View> reopenAndGoOn(FaultyDisk disk) throws IOException, ExecutionException {
         Map<String, View> found;
         try (Storage storage = open(disk)) {

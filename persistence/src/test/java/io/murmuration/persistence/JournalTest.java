@@ -21,7 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** What the engine promises when nothing goes wrong. */
+/** Tests the journal engine's guarantees in the absence of faults. */
 final class JournalTest {
 
     private static final long ONE_SEGMENT = 1 << 20;

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A process that appends and says on its standard output what was confirmed is killed at random, again and again; each
- * time, all that it said is there. {@code -Dmurmuration.kills=300} kills it more often than by default.
+ * Repeatedly kills a process that appends events and prints each acknowledgement, and checks that every acknowledged
+ * event survives. {@code -Dmurmuration.kills=300} raises the number of kills.
  */
 @Tag("extended")
 final class KilledProcessIT {
@@ -61,7 +61,7 @@ final class KilledProcessIT {
         assertThat(LongStream.of(copied).sum()).as("bytes copied forward").isPositive();
     }
 
-    /** Starts the process, kills it a while after its first word, and takes in all that it said. */
+    /** Starts the process, kills it a while after its first output, and reads all its output. */
     private int runUntilKilled(String keeps, Random random, long[] confirmed, long[] deleting, long[] copied)
             throws Exception {
         Process process = new ProcessBuilder(Appender.command(folder.resolve("n1"), keeps, random.nextLong()))
@@ -80,7 +80,7 @@ final class KilledProcessIT {
                             : killAt;
                 }
                 if (!killed && System.nanoTime() >= killAt) {
-                    // Not the process itself, which would close what it said.
+                    // Not through the Process object, which would close its output stream.
                     process.toHandle().destroyForcibly();
                     killed = true;
                 }
@@ -93,7 +93,7 @@ final class KilledProcessIT {
         return said;
     }
 
-    /** Takes in a whole line; the last one may be cut short and ends with no dot then. */
+    /** Parses a complete line. The last line may be truncated, and then lacks the final dot. */
     private static boolean take(String line, long[] confirmed, long[] deleting, long[] copied) {
         List<String> words = List.of(line.split(" ", -1));
         if (words.size() != 4 || !words.get(3).equals(".")) {
@@ -112,7 +112,7 @@ final class KilledProcessIT {
             for (int group = 0; group < GROUPS; group++) {
                 long highest = JournalScript.await(storage.journal().highestSequenceNr("g" + group));
                 assertThat(highest).as("group %d", group).isGreaterThanOrEqualTo(confirmed[group]);
-                // What was not stored is not deleted, and not left out of the look below.
+                // Events that were not stored are neither deleted nor excluded from the check below.
                 deleting[group] = Math.min(deleting[group], highest);
                 Map<Long, String> found = new HashMap<>();
                 Journal.EventSink sink = (number, event) ->
@@ -132,7 +132,7 @@ final class KilledProcessIT {
         return JournalSettings.of(SEGMENT_BYTES, 1 << 20);
     }
 
-    /** What an event says, by which it is recognized. */
+    /** The payload that identifies an event. */
     private static String text(int group, long number) {
         Random random = new Random(number * GROUPS + group);
         return group + ":" + number + ":" + "x".repeat(random.nextInt(random.nextInt(10) == 0 ? 3000 : 200));
@@ -170,7 +170,7 @@ final class KilledProcessIT {
             }
             long copied = 0;
             Semaphore free = new Semaphore(OUTSTANDING);
-            // Nobody is left alone for longer than this, if the parent dies.
+            // Limits how long the process outlives a dead parent.
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
             while (System.nanoTime() < end) {
                 // The last group is quiet: its events live long and are copied forward.
@@ -193,7 +193,7 @@ final class KilledProcessIT {
             }
         }
 
-        /** A journal that has failed is a finding: the parent sees that this process ended by itself. */
+        /** Exits if the journal has failed, which the parent detects as a test failure. */
         private static void endIf(@Nullable Throwable failure) {
             if (failure != null) {
                 failure.printStackTrace();
@@ -207,7 +207,7 @@ final class KilledProcessIT {
                     .thenRun(() -> say("stored", group, number));
         }
 
-        /** One write to the pipe, which the parent finds whole although this process dies. */
+        /** Uses a single write to the pipe, so that the parent gets the whole line even if this process dies. */
         private static void say(String what, int group, long number) {
             byte[] line = (what + " " + group + " " + number + " .\n").getBytes(StandardCharsets.UTF_8);
             synchronized (System.out) {

@@ -7,7 +7,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** What a class logs while this is open. */
+/** Captures a class's log output until it is closed. */
 final class LogCapture implements AutoCloseable {
 
     private final Logger logger;

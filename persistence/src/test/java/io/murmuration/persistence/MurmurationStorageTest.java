@@ -120,7 +120,7 @@ final class MurmurationStorageTest {
             for (long next = 2; next < 5; next++) {
                 writeFile(folder.resolve("journal").resolve(SegmentId.fileName(next) + ".tmp"));
             }
-            // An empty segment takes any write, and what comes together may be one.
+            // An empty segment accepts a write of any size, and concurrent writes may be merged into one.
             account.tell("first", ActorRef.noSender());
             probe.expectMsgEquals("stored first");
             for (int i = 0; i < 40; i++) {

@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** Records and heads are damaged and given a valid checksum again, as a bug in a writer or bad memory would do it. */
+/** Corrupts records and their headers and then recomputes the checksum, as a writer bug or bad memory would. */
 final class RecordFuzzTest {
     private static final int SEGMENT_BYTES = 400;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();

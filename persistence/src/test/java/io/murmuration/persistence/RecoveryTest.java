@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** What a start costs, in reads and in memory. */
+/** Tests the disk reads and the memory that recovery needs. */
 final class RecoveryTest {
 
     private static final long SEGMENT_BYTES = 64 << 10;

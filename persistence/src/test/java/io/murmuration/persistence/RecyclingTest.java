@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** Dead segments' files are written again, and nothing of what they held before ever counts. */
+/** The files of dead segments are reused, and their old contents are never recovered. */
 final class RecyclingTest {
 
     private static final long SMALL = 1000;
@@ -55,7 +55,7 @@ final class RecyclingTest {
                 .isZero();
     }
 
-    /** Also where a write ends at the end of a page: an old record there would look like the rest of it. */
+    /** Also when a write ends at a page boundary, where an old record would look like its continuation. */
     @Test
     void eachWriteCoversTheHeaderOfWhatLiesBehindIt() throws Exception {
         long size = 20_000;

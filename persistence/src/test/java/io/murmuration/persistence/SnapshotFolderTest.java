@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot is confirmed only when it is durable; damage is passed over with a warning and never served. */
+/** A snapshot is acknowledged only once it is durable. A corrupt one is skipped with a warning and never served. */
 final class SnapshotFolderTest {
 
     private static final Path FOLDER = Path.of("/disk/snapshots");
@@ -101,7 +101,7 @@ final class SnapshotFolderTest {
 
         for (int at = 0; at < 2 * content.length; at++) {
             int position = at / 2;
-            // With its highest bit the length of a block is negative.
+            // Setting its highest bit makes a block's length negative.
             int mask = at % 2 == 0 ? 4 : 0x80;
             for (boolean cut : new boolean[] {false, true}) {
                 FaultyDisk damaged = disk.afterPowerFailure(Outage.KEEP_ALL, 0);

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The data folder on a real disk. */
+/** Tests the data directory on a real disk. */
 final class StorageTest {
 
     @TempDir
@@ -78,7 +78,7 @@ final class StorageTest {
         }
     }
 
-    /** Else each snapshot would fail, and the log would grow to its bound. */
+    /** Otherwise every snapshot would fail, and the log would grow to its limit. */
     @Test
     void refusesANodeWhoseNameDoesNotFitIntoThatOfASnapshot() throws Exception {
         String longest = "n".repeat(91);
@@ -187,7 +187,7 @@ final class StorageTest {
         }
     }
 
-    /** A process that takes the lock of a folder and keeps it until it is killed. */
+    /** A process that takes the lock of a directory and keeps it until it is killed. */
     static final class LockHolder {
 
         private LockHolder() {}
@@ -216,7 +216,7 @@ final class StorageTest {
         }
     }
 
-    /** A mounted disk that takes no change. */
+    /** A mounted disk that rejects all changes. */
     private static final class ReadOnlyDisk implements Disk {
 
         private static IOException refusal() {

@@ -18,7 +18,7 @@ final class UnforcedInMemoryDisk implements Disk {
     private final Disk disk;
     private final Map<Path, Unforced> files = new ConcurrentHashMap<>();
 
-    /** What was written to a file and not forced. */
+    /** The writes to a file that have not been fsynced. */
     private static final class Unforced {
         private final List<DiskImage.Write> writes = new ArrayList<>();
     }

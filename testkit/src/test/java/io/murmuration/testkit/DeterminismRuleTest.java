@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Finds what may differ from node to node, and lets a pure fold pass. */
+/** The determinism rule flags code that may differ between nodes, and accepts a pure fold. */
 final class DeterminismRuleTest {
     static final class Pure {
         Map<String, Long> fold(Map<String, Long> state, Meta meta) {

@@ -15,7 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The testkit and the simulator refuse what a node in production would refuse, without being asked to. */
+/** By default, the testkit and the simulator reject the values that a production node would reject. */
 class ProductionCodecTest {
 
     record Book(SortedSet<String> bids) {}

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Data directories that a release wrote open whole in this build. Each release has one zip file, which is never
+ * Data directories that a release wrote open without loss in this build. Each release has one zip file, which is never
  * rewritten; {@code -Dreleased-data.write} creates the one for {@link Release#COMMIT}.
  */
 final class ReleasedDataIT {

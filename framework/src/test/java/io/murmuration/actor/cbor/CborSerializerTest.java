@@ -27,7 +27,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The three serializers as Pekko finds them by this library's reference configuration. */
+/** Tests the three serializers as Pekko loads them from this library's reference configuration. */
 class CborSerializerTest {
     private final ActorSystem<Void> system = CodecUserTest.system("");
     private final Serialization serialization = SerializationExtension.get(system);

@@ -32,12 +32,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is read and written without Jackson is what Jackson reads and writes. */
+/** The fast path for plain records reads and writes the same as Jackson. */
 class PlainRecordTest {
     private static ActorSystem<Void> system;
     private static ObjectMapper mapper;
 
-    /** All kinds of components; the same text twice, so that names are told apart from values. */
+    /** Has every kind of component, and the same text twice to distinguish names from values. */
     @SuppressWarnings("ArrayRecordComponent") // users may have them, and equals looks into them here
     private record Plain(
             long number,

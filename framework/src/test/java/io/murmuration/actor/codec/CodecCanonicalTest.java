@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Replies are compared between nodes by bytes that no order of iteration changes. */
+/** The bytes by which nodes compare replies do not depend on iteration order. */
 class CodecCanonicalTest {
     enum Kind {
         FIRST,
@@ -190,7 +190,7 @@ class CodecCanonicalTest {
         return IterationOrder.mayVary(mapper, mapper.constructType(type));
     }
 
-    /** A class of a user's own: nobody knows what it writes. */
+    /** A user's class whose encoding is unknown. */
     static final class Unknown {
         public int getNumber() {
             return 1;

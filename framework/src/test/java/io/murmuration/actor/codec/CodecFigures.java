@@ -20,7 +20,7 @@ import java.util.concurrent.Callable;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Measures roughly what the serializers cost; run by hand. Prints the best and the middle of some windows. */
+/** A rough, manually run benchmark of the serializers. Prints the best and the median of several windows. */
 public final class CodecFigures {
     private static final int ENTRIES = 64;
     private static final int WINDOWS = 15;
@@ -77,7 +77,7 @@ public final class CodecFigures {
         System.out.println(sink);
     }
 
-    /** The processor time of this thread: other processes do not count. */
+    /** This thread's CPU time, which excludes other processes. */
     private static long cpu() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }

@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Golden files: the bytes of samples as they were when a format was made. One file for each type and version, named
- * {@code TYPE.vVERSION.MANIFEST.hex}; each sample is a line with its label, then its bytes in hexadecimal. What can be
- * read today must stay readable, so a file is only ever added; {@code -Dgolden.rewrite=true} writes those of the
- * current versions.
+ * Golden files, which hold the bytes of samples from when a format was introduced. There is one file per type and
+ * version, named {@code TYPE.vVERSION.MANIFEST.hex}. Each sample is a line with its label, followed by its bytes in
+ * hexadecimal. Old formats must stay readable, so files are only ever added. {@code -Dgolden.rewrite=true} writes those
+ * of the current versions.
  */
 public final class CodecGoldens {
     private static final int BYTES_A_LINE = 32;

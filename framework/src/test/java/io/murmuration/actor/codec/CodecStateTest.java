@@ -23,17 +23,17 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** States, which may be large, through the codec of a group. */
+/** Tests a group's codec with states, including large ones. */
 class CodecStateTest {
     private static final long MAX = 64 << 20;
 
     private static ActorSystem<Void> system;
 
-    /** What is large by being many, and what is large in one. */
+    /** Has both many small values and one large value. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Library(List<String> books, byte[] map) {}
 
-    /** Texts and numbers of which Jackson reads fewer characters than it writes, unless it is told to. */
+    /** Strings and numbers that are longer than Jackson reads by default, although it writes them. */
     record Archive(String text, Map<String, Long> names, BigInteger number) {}
 
     @BeforeAll

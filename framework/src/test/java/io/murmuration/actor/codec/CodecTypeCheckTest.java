@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What cannot be encoded is told when the group is started, with the place and the way out. */
+/** A type that cannot be encoded is reported when the group starts, with its location and a remedy. */
 public class CodecTypeCheckTest {
     private static ActorSystem<Void> system;
 
@@ -187,7 +187,7 @@ public class CodecTypeCheckTest {
                 .hasMessageContaining("Jackson module");
     }
 
-    /** Encoded as its image; Jackson could not make the map that it holds. */
+    /** Encoded through its image, because Jackson could not construct its map. */
     static final class Book {
         private final Persistent<String, Long> balances;
 
@@ -259,7 +259,7 @@ public class CodecTypeCheckTest {
         }
     }
 
-    /** Two constructors, none of them for all to call. */
+    /** Has two constructors, neither of them public. */
     static final class Closed {
         private final String text;
 

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
 
-/** Users' types of all shapes, as a machine may have them. */
+/** User types of every shape that a state machine may use. */
 public final class CodecTypes {
     private CodecTypes() {}
 
@@ -132,7 +132,7 @@ public final class CodecTypes {
 
     record Try(int times) implements Command<Result<Inner>> {}
 
-    /** Its checks refuse any sample that is made by rote. */
+    /** Its validation rejects every generated sample. */
     record Picky(String code) implements Command<Long> {
         Picky {
             if (!Objects.requireNonNull(code).startsWith("code-")) {
@@ -141,7 +141,7 @@ public final class CodecTypes {
         }
     }
 
-    /** A machine that is never asked, with a fold for every command of a family. */
+    /** A state machine that is never run, with a fold for every command of a type hierarchy. */
     public static <S> StateMachine<S> machine(S state, Class<?> family) {
         StateMachine.Builder<S> builder = StateMachine.startingFrom(state);
         for (Class<?> command : SealedTypes.isFamily(family) ? SealedTypes.members(family) : List.of(family)) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Two versions of an application that read what the other has written: a log, a snapshot, a reply. */
+/** Two versions of an application read each other's logs, snapshots and replies. */
 class CodecUpgradeTest {
     private static ActorSystem<Void> system;
 
@@ -34,10 +34,10 @@ class CodecUpgradeTest {
         // sample component ends
     }
 
-    /** A component that is no Optional. */
+    /** Has a component that is not an Optional. */
     record Strict(String book, String reader, String note) implements Command<Long> {}
 
-    /** Where an Optional is no component. */
+    /** Has an Optional that is not itself a component. */
     record Shelf(Map<String, Optional<String>> notes, List<Optional<String>> more) implements Command<Long> {}
 
     @BeforeAll
@@ -54,7 +54,7 @@ class CodecUpgradeTest {
         return GroupCodec.forGroup(system, Group.of("g", CodecTypes.machine(0L, command)));
     }
 
-    /** What one version has written, as the other reads it, where the class has the same name. */
+    /** Decodes one version's bytes with the other version, as if the classes had the same name. */
     private static Object read(Class<?> as, Object written) {
         Encoded bytes = codec(written.getClass()).encode(written);
         return codec(as).decode(new Encoded(bytes.serializer(), as.getName(), bytes.bytes()));

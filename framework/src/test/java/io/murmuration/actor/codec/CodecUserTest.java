@@ -45,7 +45,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Users' values through the codec of a group that holds their types. */
+/** Tests a group's codec with values of user types. */
 public class CodecUserTest {
     private static final int JAVA_SERIALIZER = 1;
     private static final int STRING_SERIALIZER = 20;

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The shape differs where a reply is encoded otherwise. Versions of a type stand in classes of their own, whose names
- * count as one: an application has one version at a time.
+ * A reply's shape differs whenever its encoding does. Each version of a type is a separate class here, and their names
+ * are treated as equal, because an application has one version at a time.
  */
 @SuppressWarnings("SameNameButDifferent") // versions of one type are what this is about
 class ReplyShapeTest {

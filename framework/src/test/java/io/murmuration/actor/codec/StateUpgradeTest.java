@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A state gets a new shape: the next version reads snapshots of the old one, and nodes of both agree meanwhile. */
+/** After the state type changes, the new version reads old snapshots, and nodes of both versions still agree. */
 class StateUpgradeTest {
     private static final long MAX = 1 << 20;
 
@@ -109,7 +109,7 @@ class StateUpgradeTest {
         ActorTestKit.shutdown(system);
     }
 
-    /** Each node changes the shape at another index: where its snapshot was when the new version was started. */
+    /** Each node migrates at a different index: that of its snapshot when the new version started. */
     @Test
     void aSnapshotOfTheFormerShapeIsReadWhereverItWasTakenAndAllNodesAgree() {
         List<Change> log = List.of(
@@ -129,7 +129,7 @@ class StateUpgradeTest {
         }
     }
 
-    /** As the next version reads it, where the class has the same name. */
+    /** Decodes with the next version, as if the classes had the same name. */
     private static After.Library read(Before.Shelf state) {
         EncodedState written = codec(Before.machine()).encodeState(state, MAX);
         return (After.Library) codec(After.machine())

@@ -15,8 +15,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The real Snapshots of two nodes, one of which holds a snapshot of 4,711 bytes that the other pulls in pieces of
- * 1,000, as many as the test lets pass. Who holds it leads; where it is to be decoded, it stays.
+ * A snapshot transfer between two real {@code Snapshots} cores. The leader holds 4,711 bytes, which the other node
+ * downloads in chunks of 1,000, as many as the test delivers. The snapshot is never decoded.
  */
 public final class Transfer {
     private static final int BYTES = 4_711;
@@ -40,12 +40,12 @@ public final class Transfer {
         puller = new Snapshots(Logs.peer(to), SETTINGS, null);
     }
 
-    /** The puller is offered it, and asks for the first piece. */
+    /** Offers the snapshot to the receiver, which requests the first chunk. */
     public void begins() {
         pulled(puller.fetch(held, situation.now));
     }
 
-    /** So many pieces arrive. */
+    /** Delivers this many chunks. */
     public void passes(int pieces) {
         for (int i = 0; i < pieces; i++) {
             pulled(puller.receive(Logs.peer(from), chunks.remove(), situation.now));

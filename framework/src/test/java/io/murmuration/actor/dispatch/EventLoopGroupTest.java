@@ -43,7 +43,7 @@ class EventLoopGroupTest {
         EventLoopGroup loops = new EventLoopGroup(2, daemons);
         ExecutorService others = Executors.newFixedThreadPool(4);
         AtomicInteger ran = new AtomicInteger();
-        // One after another is what a lost wake-up would hold up for a second each; together is what fills the queue.
+        // Sequential tasks expose a lost wake-up, which costs a second each. Concurrent ones fill the queue.
         for (int i = 0; i < 20_000; i++) {
             CompletableFuture<Void> done = new CompletableFuture<>();
             loops.execute(() -> done.complete(null));
@@ -126,7 +126,7 @@ class EventLoopGroupTest {
         loops.shutdown();
     }
 
-    /** Or the next one that writes to a socket would close it: channels of an interrupted thread do so. */
+    /** Otherwise the next task that writes to a socket would close it, as channels do on an interrupted thread. */
     @Test
     void aTaskThatLeavesItsThreadInterruptedConcernsNoOther() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
@@ -164,7 +164,7 @@ class EventLoopGroupTest {
         assertThat(ran).hasValue(1_000);
     }
 
-    /** As callers do who ask once more when their node stops. */
+    /** Callers do this when they retry while their node stops. */
     @Test
     void whoWaitsForWhatIsBehindItGetsItAlsoWhenTheLoopIsToEnd() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
@@ -254,7 +254,7 @@ class EventLoopGroupTest {
                 ran.incrementAndGet();
             });
         }
-        // So often that it meets short tasks too, and their ends.
+        // Often enough to also hit short tasks and their completion.
         while (ran.get() < tasks) {
             loops.checkForStall();
         }

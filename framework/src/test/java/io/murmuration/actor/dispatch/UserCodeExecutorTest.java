@@ -20,7 +20,7 @@ class UserCodeExecutorTest {
         loops.shutdown();
     }
 
-    /** Whether the loop itself runs this code of a user, if the loop has it run. */
+    /** Whether this user code runs on the event loop itself when the loop submits it. */
     private boolean isOnTheLoop(UserCodeExecutor userCode, Runnable code) throws Exception {
         CompletableFuture<Boolean> here = new CompletableFuture<>();
         loops.execute(() -> userCode.execute(() -> {

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Who gives back how much, and when. */
+/** Tests which consumers must release memory, how much and when. */
 public class MemoryBudgetTest {
-    /** For tests of actors that share it with nobody. */
+    /** An ample budget for actor tests that do not share it. */
     public static final MemoryBudget PLENTY = new MemoryBudget(Long.MAX_VALUE, System::nanoTime);
 
     private static final long MIB = 1 << 20;

@@ -10,7 +10,7 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.Test;
 
-/** What a snapshot store other than the embedded one makes of a snapshot. */
+/** Tests how a snapshot is serialized for stores other than the embedded one. */
 class BlocksSerializerTest {
     private static final byte[][] SOME = {{1, 2}, {}, new byte[300], {-1}};
 

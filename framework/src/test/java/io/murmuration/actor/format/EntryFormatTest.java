@@ -55,7 +55,7 @@ class EntryFormatTest {
                 .hasMessageContaining("begins at index 1");
     }
 
-    /** Index, term, time, session, serial, lowest. */
+    /** Index, term, time, session, sequence number, lowest. */
     private static Entry entry(long... numbers) {
         return new Entry(
                 new EntryId(numbers[0], numbers[1]),

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Seeded damage to valid bytes, and what each reader owes: a value or a clear refusal, and bounded allocation. */
+/** Corrupts valid bytes from a seed. A reader must return a value or a clear error, with bounded allocation. */
 public final class Fuzz {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -18,7 +18,7 @@ public final class Fuzz {
     private int rounds;
     private int refused;
 
-    /** Reads damaged bytes. */
+    /** Reads corrupt bytes. */
     @FunctionalInterface
     public interface Reading {
         void run() throws Exception;
@@ -79,7 +79,7 @@ public final class Fuzz {
         assertThat(allocated).as("bytes allocated; " + where).isLessThan(bytesMax);
     }
 
-    /** Fails if the damage was so light or so heavy that only one outcome was exercised. */
+    /** Fails if the corruption was so light or so heavy that only one outcome was exercised. */
     public void requireBothOutcomes() {
         assertThat(refused).as("refusals; -Dfuzz.seed=" + seed).isBetween(rounds / 100, rounds - rounds / 100);
     }

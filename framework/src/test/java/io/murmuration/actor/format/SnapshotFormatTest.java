@@ -224,7 +224,7 @@ class SnapshotFormatTest {
         fuzz.requireBothOutcomes();
     }
 
-    /** With a large state behind it, a huge count is not ruled out by the number of bytes that are left. */
+    /** When a large state follows, the number of remaining bytes does not rule out a huge count. */
     @Test
     void aHugeCountInALargeSnapshotAllocatesLittle() {
         byte[] block = new byte[Blocks.BLOCK_BYTES];

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What is on the wire and on disk today stays readable, and every type has an example of it. */
+/** The current wire and disk formats stay readable, and every type has a golden sample. */
 class WireGoldenTest {
     private final CodecGoldens wire = new CodecGoldens("wire", new WireSerializer());
     private final CodecGoldens record = new CodecGoldens("record", new RecordSerializer());

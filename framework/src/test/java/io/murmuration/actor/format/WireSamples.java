@@ -36,7 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
-/** Messages and records of every type, with every kind of what they may hold. The golden files are made of these. */
+/** Sample messages and records of every type and variant, from which the golden files are generated. */
 public final class WireSamples {
     public static final UUID GROUP = new UUID(0x1111_2222_3333_4444L, 0x8555_6666_7777_8888L);
     public static final UUID LIFE = new UUID(0xAAAA_BBBB_CCCC_4DDDL, 0x9EEE_0000_0000_0001L);

@@ -130,7 +130,7 @@ class WireSerializerTest {
     void aHugeOrNegativeLengthIsRefusedBeforeAnythingIsAllocated() {
         Wire probe = WireSamples.wires().get("AppendEntries as a probe");
         byte[] bytes = serializer.toBinary(probe);
-        // At the end stand the count of entries and the commit index, one byte each.
+        // The last two bytes are the entry count and the commit index.
         for (long count : new long[] {3, Integer.MAX_VALUE, Long.MAX_VALUE, -1, Long.MIN_VALUE}) {
             ByteBuffer forged = ByteBuffer.allocate(bytes.length + 16).put(bytes, 0, bytes.length - 2);
             BinaryOutput.into(forged).number(count);
@@ -232,10 +232,7 @@ class WireSerializerTest {
                 .hasMessageContaining("Heartbeat");
     }
 
-    /**
-     * Bytes of messages are flipped, overwritten, cut and joined: each result is a message or a clear refusal, and
-     * cheap.
-     */
+    /** Flips, overwrites, truncates and joins message bytes. Each must cheaply decode to a message or a clear error. */
     @Test
     void damagedBytesAreReadAsAMessageOrRefusedWithoutAllocatingMuch() {
         long seed = Long.getLong("fuzz.seed", System.nanoTime());
@@ -273,7 +270,7 @@ class WireSerializerTest {
                 Arrays.copyOf(bytes, Math.max(2, bytes.length + (random.nextInt(4) == 0 ? random.nextInt(9) - 4 : 0)));
         int times = 1 + random.nextInt(4);
         for (int i = 0; i < times; i++) {
-            // The version stays mostly as it is, or nothing behind it would be tried.
+            // Usually keeps the version, because otherwise the bytes after it would never be parsed.
             int at = 1 + random.nextInt(damaged.length - 1);
             switch (random.nextInt(3)) {
                 case 0 -> damaged[at] ^= (byte) (1 << random.nextInt(8));

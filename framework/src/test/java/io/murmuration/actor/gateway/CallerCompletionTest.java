@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Callers' code may do what it likes: also wait for what another caller is told. */
+/** A caller's callback may block, even on another caller's result. */
 @Timeout(60)
 class CallerCompletionTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
@@ -85,7 +85,7 @@ class CallerCompletionTest {
         assertThat(result(second)).isEqualTo(12);
     }
 
-    /** Off a loop nobody sees that a thread is held up. */
+    /** Outside an event loop, nothing detects that a thread is blocked. */
     @Test
     void eachMayWaitForTheNextOnAPool() throws Exception {
         ExecutorService pool = Executors.newCachedThreadPool();
@@ -135,7 +135,7 @@ class CallerCompletionTest {
         assertThat(result(asked)).isInstanceOf(NotAppliedException.class);
     }
 
-    /** Slow code may take all threads that it can get: actors and the journal have others. */
+    /** Slow callbacks may occupy all their threads, because actors and the journal use others. */
     @Test
     void whoeverBlocksTakesNoThreadOfPekkos() {
         CountDownLatch end = new CountDownLatch(1);
@@ -157,7 +157,7 @@ class CallerCompletionTest {
         }
     }
 
-    /** All time-outs of futures in a process wait for one thread. */
+    /** All timeouts of futures in a process share one thread. */
     @Test
     void whoAsksForTheStatusOfAGatewayThatHangsDoesNotHoldUpTheNext() {
         GatewayFixture fixture = new GatewayFixture(KIT, new GatewayFixture.TextCodec());

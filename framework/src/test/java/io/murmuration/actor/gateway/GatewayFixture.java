@@ -40,7 +40,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/** A Gateway of n1 among probes: the Logs of n1, n2 and n3, and n1's Election and Machine. */
+/** The Gateway of n1, with probes for the Logs of n1, n2 and n3 and for n1's Election and Machine. */
 public final class GatewayFixture {
     public sealed interface Change extends Command<Long> permits Add, Put, Step {}
 
@@ -48,7 +48,7 @@ public final class GatewayFixture {
 
     record Put(String text) implements Change {}
 
-    /** Its constants are of classes of their own. */
+    /** Each constant has its own class. */
     enum Step implements Change {
         UP {
             @Override
@@ -73,10 +73,10 @@ public final class GatewayFixture {
     /** Fails in any state. */
     record Over(String what) implements Asked {}
 
-    /** No answer is for this one. */
+    /** A query without a handler. */
     record Odd() implements Query<Long> {}
 
-    /** No fold is for this one. */
+    /** A command without a fold. */
     public record Strange() implements Command<Long> {}
 
     public static final StateMachine<Long> MACHINE = StateMachine.startingFrom(0L)
@@ -112,7 +112,7 @@ public final class GatewayFixture {
             } else if (text.startsWith("Odd")) {
                 return new Odd();
             } else if (text.matches("(Add|Put)\\[.*]|UP|DOWN")) {
-                return new Add(0); // the Machine, which wants the true one, is a probe
+                return new Add(0); // the Machine, which needs the real one, is a probe
             }
             try {
                 return Long.valueOf(text);
@@ -122,7 +122,7 @@ public final class GatewayFixture {
         }
     }
 
-    /** So long that nothing is asked again, however slowly a test answers. */
+    /** Long enough that nothing is retried, however slowly a test replies. */
     private static final Duration T = Duration.ofMinutes(1);
 
     public final UUID groupId = new UUID(1, 2);
@@ -185,7 +185,7 @@ public final class GatewayFixture {
         replica = another();
     }
 
-    /** Another face of the same Gateway. */
+    /** Another handle to the same Gateway. */
     GatewayReplica<Long> another() {
         return faceOf(gateway);
     }
@@ -195,7 +195,7 @@ public final class GatewayFixture {
         return new GatewayReplica<>("bank", new GatewayHandle(some, stopped), MACHINE, codec, settings, elsewhere);
     }
 
-    /** Its face on a node without a replica. */
+    /** The Gateway's API on a node without a replica. */
     GatewayClient client() {
         RequestSubmitter submitter = new RequestSubmitter(
                 "bank",
@@ -207,7 +207,7 @@ public final class GatewayFixture {
         return new GatewayClient("bank", submitter, settings);
     }
 
-    /** Other nodes' Logs and Gateways are probes; nothing else is sent to by a Gateway. */
+    /** Other nodes' Logs and Gateways are probes. A Gateway sends to nothing else. */
     private record ProbeRoutes(
             Map<String, TestProbe<Wire>> logs, Map<String, TestProbe<Wire>> gateways, Map<String, String> places)
             implements OutboundRoutes {
@@ -265,7 +265,7 @@ public final class GatewayFixture {
         return this;
     }
 
-    /** As {@link #up}, with session 40 open and serial 1 answered. */
+    /** As {@link #up}, with session 40 open and sequence number 1 answered. */
     GatewayFixture inSession() {
         up();
         var first = replica.ask(new Add(1));

@@ -33,7 +33,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Typed queries: those of this node, those of others that it answers, and those that others answer for it. */
+/** Tests typed queries: local ones, those served for other nodes and those sent to other nodes. */
 class GatewayQueryTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final UUID WEB = new UUID(7, 8);
@@ -91,7 +91,7 @@ class GatewayQueryTest {
                 .hasMessageContaining(".answering(Odd.class, ...)");
     }
 
-    // ---- of another node
+    // ---- from another node
 
     @Test
     void answersAnotherNodeWithALinearizableReadOfItsOwn() {
@@ -186,7 +186,7 @@ class GatewayQueryTest {
                         Reply.Unencodable.class, lost -> assertThat(lost.why()).contains("131,088 bytes", "131,072"));
     }
 
-    /** What is on a loop would wait for a large one each time. */
+    /** Otherwise each large reply would block the event loop. */
     @Test
     void encodesAReplyWhereCallersCodeIsRun() {
         CompletableFuture<Boolean> onLoop = new CompletableFuture<>();
@@ -202,7 +202,7 @@ class GatewayQueryTest {
         ReadIndex read = noting.next("n2", ReadIndex.class);
         noting.answer("n2", new ReadReady(read.life(), read.id(), 17));
 
-        // A Machine whose queries take long is on no loop either.
+        // A Machine with slow queries does not run on an event loop either.
         noting.machine.expectMessageClass(MachineMessage.Read.class).reader().read(1L, 17);
 
         assertThat(result(onLoop)).isFalse();

@@ -57,7 +57,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** The shell: what callers see, and what reaches the other actors. */
+/** Tests the Gateway actor: the results that callers see and the messages that other actors receive. */
 class GatewayTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
 
@@ -141,7 +141,7 @@ class GatewayTest {
                         Wire.class, wire -> assertThat(wire.body()).isInstanceOf(Open.class));
     }
 
-    /** Who tells that the replica has stopped, and who led, are two: the one does not wait for the other. */
+    /** Different actors report that the replica has stopped and who led, in either order. */
     @Test
     void anElectionThatHasBeenStoppedSaysNothingOfWhoLeads() {
         fixture.up();
@@ -547,7 +547,7 @@ class GatewayTest {
         slow.reply(slow.next("n2", Propose.class), 2, new Reply.Replied(text("7")));
         assertThat(decoding.await(5, TimeUnit.SECONDS)).isTrue();
 
-        // It stops at once: callers' code does not hold it up.
+        // It stops immediately, without waiting for callers' code.
         KIT.stop(slow.gateway, Duration.ofSeconds(10));
         assertThat(failure(slow.replica.ask(new Add(3)))).isInstanceOf(NotAppliedException.Closed.class);
         goOn.countDown();
@@ -578,7 +578,7 @@ class GatewayTest {
                         () -> assertThat(fixture.replica.ask(new Put("x"))).isNotCompletedExceptionally());
     }
 
-    /** Its thread waits, in the only code that it calls and a test can have a part in. */
+    /** Blocks its thread in the only code that it calls and that a test can control. */
     private void holdUp(CountDownLatch holding, CountDownLatch goOn) throws InterruptedException {
         GroupSubscriber slow = new GroupSubscriber() {
             @Override

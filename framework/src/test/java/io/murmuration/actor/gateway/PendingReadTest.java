@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A late read is told what took most of its time. */
+/** A read that times out reports the step that took most of its time. */
 final class PendingReadTest {
     private static final long MILLI = 1_000_000;
     private static final String LAG = "it lags behind the leader";

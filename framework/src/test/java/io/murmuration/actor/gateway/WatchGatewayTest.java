@@ -39,7 +39,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Streams among probes: what they ask, and when; the test answers in the Machine's place. */
+/** Tests which requests streams send and when. The test replies in place of the Machine. */
 class WatchGatewayTest {
     private static final ActorTestKit KIT = ActorTestKit.create(
             "watching",

@@ -40,7 +40,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Streams of a group of one node, all its actors real, on Pekko's journal for tests and without remoting. */
+/** Tests streams on a single-node group with real actors, Pekko's test journal and no remoting. */
 class WatchTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final String LARGE = "x".repeat(100_000);
@@ -168,7 +168,7 @@ class WatchTest {
         SinkQueueWithCancel<Changed> all = run(replica.watch());
 
         CompletionStage<Optional<Changed>> first = all.pull();
-        // When the stream has begun is not seen from outside.
+        // The start of the stream is not observable from outside.
         Awaitility.await().atMost(PATIENCE).until(() -> {
             tell(replica, new Add(7));
             return first.toCompletableFuture().isDone();

@@ -37,7 +37,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A group of one node, all its actors real, on Pekko's journal for tests and without remoting. */
+/** Tests a single-node group with real actors, Pekko's test journal and no remoting. */
 class GroupActorTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final AtomicInteger FAILURES = new AtomicInteger();
@@ -51,10 +51,10 @@ class GroupActorTest {
     @SuppressWarnings("ArrayRecordComponent") // Encoded, never compared.
     record Pad(byte[] padding) implements Change {}
 
-    /** What replicas have started from: entries that were read, and the state that {@link Poison} met. */
+    /** What replicas recovered from: the entries that were read, and the state that {@link Poison} saw. */
     private static final Queue<WeakReference<?>> ORIGINS = new ConcurrentLinkedQueue<>();
 
-    /** Made by Pekko. */
+    /** Instantiated by Pekko. */
     static final class Reading implements ReadEventAdapter {
         @Override
         public EventSeq fromJournal(Object event, String manifest) {
@@ -96,7 +96,7 @@ class GroupActorTest {
                                 throw new IllegalStateException("planted: this fold fails once");
                             }
                             ORIGINS.add(new WeakReference<>(count));
-                            // Replies are remembered: this one is an object of its own.
+                            // Replies are cached, and this one is a distinct object.
                             return Long.sum(count, 0);
                         })
                         .covering(Change.class));
@@ -146,7 +146,7 @@ class GroupActorTest {
         assertThat(result(hanging).value()).isEqualTo(5);
     }
 
-    /** The application's pool, which has one thread here: it may wait there for a database. */
+    /** The application's pool has one thread here, which may be blocked on a database. */
     @Test
     void tellsItsStatusWhileThePoolOfAllActorsIsBlocked() throws InterruptedException {
         result(replica.ask(new Add(5), PATIENCE));
@@ -185,7 +185,7 @@ class GroupActorTest {
         assertThat(result(started).group()).isEqualTo("other");
     }
 
-    /** By its own bounds alone it would take one for each 32 MiB. */
+    /** By its own limits alone it would take a snapshot every 32 MiB. */
     @Test
     void takesASnapshotWhereTheMemoryOfAllGroupsIsScarce() {
         Awaitility.await().atMost(PATIENCE).until(() -> {

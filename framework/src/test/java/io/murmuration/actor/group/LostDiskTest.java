@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One node of three whose disk was lost or is damaged, all its actors real; what others say is said by the test. */
+/** Tests one of three nodes, with real actors, after its disk was lost or corrupted. The test plays the other nodes. */
 class LostDiskTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final UUID GROUP = new UUID(7, 7);
@@ -231,7 +231,7 @@ class LostDiskTest {
     void aDamagedJournalIsReadOnceAndNeverAgain() {
         String id = "murmuration|damaged|n1";
         JOURNAL.persistForRecovery(id, List.of(new StoreRecord.Prepared(FORMER.incarnation())));
-        // Only the first reading fails: a replica that read again would come up.
+        // Only the first read fails, so a replica that retried would start.
         JOURNAL.failNextRead(
                 id, new IllegalStateException("damaged in seg-1 at offset 77", new StreamCorruptedException("x")));
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.CollectionConverters;
 
 class ClusterMemberIndexTest {
-    /** What a member has before the cluster has taken it in. */
+    /** A member's value before it has joined the cluster. */
     private static final int NOT_UP = Integer.MAX_VALUE;
 
     private final ClusterMemberIndex memberIndex = new ClusterMemberIndex();

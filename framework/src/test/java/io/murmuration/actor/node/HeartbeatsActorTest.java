@@ -33,7 +33,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 
-/** The heartbeats of all groups of a node travel together. */
+/** The heartbeats of all groups on a node are batched. */
 final class HeartbeatsActorTest {
     private static final Duration T = Duration.ofMillis(200);
     private static final int TRIES_MAX = 50;
@@ -53,14 +53,14 @@ final class HeartbeatsActorTest {
         actor.run(new HeartbeatsActor.Post("g" + group, node, wire));
     }
 
-    /** What the actor says to itself. */
+    /** Processes the messages that the actor sends to itself. */
     private void drain() {
         while (actor.selfInbox().hasMessages()) {
             actor.run(actor.selfInbox().receiveMessage());
         }
     }
 
-    /** Groups are woken one after the other, and each has a turn of the mailbox to itself. */
+    /** Groups wake one after another, each in its own mailbox run. */
     @Test
     void whatIsSaidInOneTurnOfALoopLeavesTogether() {
         ActorTestKit kit = ActorTestKit.create(
@@ -94,7 +94,7 @@ final class HeartbeatsActorTest {
         kit.shutdownTestKit();
     }
 
-    /** A tick may be as long as a few looks: then each one comes late. */
+    /** A scheduler tick may span several check intervals, and then every check is late. */
     @Test
     void noticesASilentNodeAlsoWhereTheSchedulerIsCoarse() {
         ActorTestKit kit = ActorTestKit.create(
@@ -211,7 +211,7 @@ final class HeartbeatsActorTest {
             running.tell(new HeartbeatsActor.Register("g1", one.getRef()));
             running.tell(new HeartbeatsActor.Register("g2", two.getRef()));
 
-            // when n2 is heard once and says no more
+            // when n2 is heard once and then falls silent
 
             // If this test was paused before it answered, n2 was silent that long, and everything starts over.
             ElectionMessage.Silent told;

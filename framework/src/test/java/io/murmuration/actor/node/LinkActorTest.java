@@ -40,7 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two ActorSystems that speak through Artery, and beside it where they can. */
+/** Tests two ActorSystems that communicate through Artery, and through links where possible. */
 @Timeout(120)
 class LinkActorTest {
     private static final Config DEFAULTS = ConfigFactory.load();
@@ -72,7 +72,7 @@ class LinkActorTest {
         assertThat(n3.heard.poll(10, TimeUnit.SECONDS)).isEqualTo(BESIDE + " at once");
     }
 
-    /** As on a busy machine, where a process that has just begun loads classes for a while. */
+    /** As on a busy machine, where a new process spends a while loading classes. */
     @Test
     void aNodeThatIsSlowToBeginConnectsAllTheSame() throws Exception {
         End n1 = end("", 0);
@@ -111,10 +111,7 @@ class LinkActorTest {
         n1.sayUntilHeard("n2", again, BESIDE);
     }
 
-    /**
-     * As when a firewall between them has forgotten all connections: what is written to these gets nowhere, and no end
-     * is told. New ones are let through.
-     */
+    /** Simulates a firewall that has forgotten all connections: their data is dropped silently, but new ones work. */
     @Test
     void nodesConnectAgainWhereArterysOwnConnectionsHang() throws Exception {
         try (Passage to1 = new Passage();
@@ -141,7 +138,7 @@ class LinkActorTest {
         }
     }
 
-    /** The cluster tells nothing to a node that it does not take in. */
+    /** Pekko Cluster sends nothing to a node that it does not admit. */
     @Test
     void whoeverIsSpokenToKnowsWhereTheSpeakerIs() throws Exception {
         End n1 = end("", 0);
@@ -195,7 +192,7 @@ class LinkActorTest {
         return end;
     }
 
-    /** The way to the port of a node's Artery. */
+    /** A proxy for a node's Artery port. */
     private static final class Passage implements AutoCloseable {
         private final ExecutorService threads = Executors.newCachedThreadPool();
         private final ServerSocket entrance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -245,7 +242,7 @@ class LinkActorTest {
             return "pekko.remote.artery.bind { hostname = \"127.0.0.1\", port = " + exit + " }";
         }
 
-        /** Whatever is said on the connections that there are is lost from now on. */
+        /** Drops all further data on the existing connections. */
         void forget() {
             lives.incrementAndGet();
         }

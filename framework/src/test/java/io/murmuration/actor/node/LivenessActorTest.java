@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Connections to real ports of this machine, behind which is no node. */
+/** Tests liveness connections against real local ports with no node behind them. */
 final class LivenessActorTest {
     private static final Duration T = Duration.ofMillis(200);
     private static final Duration LONG = Duration.ofMinutes(1);

@@ -27,7 +27,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients as a node hands them out. */
+/** Tests the clients that a node creates. */
 class NodeClientTest {
     private static final Duration SHORT = Duration.ofMillis(300);
 
@@ -55,7 +55,7 @@ class NodeClientTest {
     void saysThatItKnowsNobodyToAsk() {
         GroupClient bank = murmuration.client("bank", Change.class, Asked.class);
 
-        // The reason is known at the second look only, which a pause may put behind the deadline.
+        // The reason is known only at the second check, which a pause may delay past the deadline.
         Awaitility.await()
                 .atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(List.of(bank.ask(new Add(1), SHORT), bank.query(new Sum(1), SHORT)))
@@ -85,7 +85,7 @@ class NodeClientTest {
                 .hasMessageContaining("murmuration.members is empty");
     }
 
-    /** As where an application stops its groups in a hook of its own while the process ends. */
+    /** As when an application stops its groups in its own shutdown hook. */
     @Test
     void whoStopsOrStartsAGroupWhenTheNodeHasEndedIsToldSo() {
         kit.shutdownTestKit();

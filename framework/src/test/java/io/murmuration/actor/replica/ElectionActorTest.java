@@ -93,7 +93,7 @@ final class ElectionActorTest {
     void firstActIsTheFenceThatOpensLog() {
         ActorRef<ElectionMessage> election = spawned(Duration.ofSeconds(10), new Ballot(4, N2));
 
-        election.tell(wire(N2, new ElectionRpc.PreVote(5, EntryId.NONE))); // before its neighbours: dropped
+        election.tell(wire(N2, new ElectionRpc.PreVote(5, EntryId.NONE))); // not wired yet: dropped
         election.tell(neighbours(election));
 
         log.expectMessage(new LogMessage.Fence(4, 1));

@@ -312,7 +312,7 @@ class LogActorTest {
         assertThat(status.matched()).containsExactly(Map.entry("n2", 0L));
     }
 
-    /** What is in the mailbox when the first proposal comes goes out together. */
+    /** Proposals that are in the mailbox when the first one is handled form one batch. */
     @Test
     void drainsItsMailboxIntoOneBatch() {
         TestInbox<LogMessage> far = TestInbox.create();

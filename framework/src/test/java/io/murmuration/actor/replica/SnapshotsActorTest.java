@@ -84,7 +84,7 @@ class SnapshotsActorTest {
     /** The parent has seen its Snapshots terminate. */
     private record Gone() implements GroupMessage {}
 
-    /** What the Machine is, in this test. */
+    /** The Machine's snapshot image in this test. */
     private record Image(long index, String state) {}
 
     @AfterAll
@@ -437,7 +437,7 @@ class SnapshotsActorTest {
 
         snapshots.tell(new SnapshotsMessage.Fetch(offer));
         assertThat(other.receiveMessage().body()).isEqualTo(pull);
-        // The first answer is lost: it asks again by its own timer.
+        // The first reply is lost, so it retries on its own timer.
         assertThat(other.receiveMessage().body()).isEqualTo(pull);
         snapshots.tell(new Wire(new UUID(7, 7), N2, new SnapshotGone(offer.id())));
         wire(snapshots, new SnapshotChunk(offer.id(), 0, bytes(image), true));

@@ -78,7 +78,7 @@ class StoreActorTest {
     /** The parent has seen its Store terminate. */
     private record Gone() implements GroupMessage {}
 
-    /** Keeps writes on their way to the disk until the latch opens. */
+    /** Holds back writes until the latch opens. */
     private static final class SlowDisk implements ProcessingPolicy<JournalOperation> {
         private final CountDownLatch opened = new CountDownLatch(1);
 
@@ -346,7 +346,7 @@ class StoreActorTest {
     }
 
     /**
-     * By the time it is told, the next write is on its way: what stands behind the hole must not be taken for whole.
+     * The next write is already in flight when the rejection arrives. Entries after the gap must not count as valid.
      */
     @Test
     void aRestartBehindARejectedWriteFindsTheHole() {
@@ -488,7 +488,7 @@ class StoreActorTest {
         assertThat(JOURNAL.persistedInStorage(id)).containsExactly(entry(1), entry(2));
     }
 
-    /** The journal says that all is written before it answers for each record, and then takes what is next. */
+    /** The journal reports the batch as written before it replies for each record, and then takes the next batch. */
     @Test
     void finishDoesNotOvertakeTheAnswersOfALongWrite() {
         ActorRef<StoreMessage> store = introduced();

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Brings about what each sentence speaks of, with the cores that decide, and reads it. */
+/** Produces the situation for each finding with the real cores, and checks its message. */
 class ExplainerTest {
     private static final Duration T = Situation.T;
 
@@ -311,7 +311,7 @@ class ExplainerTest {
                         + " Wait;");
     }
 
-    /** The leader has nothing any more of what the member lacks, but this snapshot. */
+    /** The leader has compacted the entries that the member lacks, and has only this snapshot. */
     private static void overtaken(Situation situation, String node, Held snapshot) {
         situation.cut.add(node);
         situation.proposes(5, 8);
@@ -391,7 +391,7 @@ class ExplainerTest {
         assertThat(situation.sentences(Kind.OVERLOADED)).isEmpty();
     }
 
-    /** A real Gateway's core on n1, asked once. */
+    /** A real Gateway core on n1 that has received one request. */
     private static Client asked(Situation situation) {
         Client client =
                 new Client(new ClientSettings("bank", "n1", List.of("n1", "n2"), T, 1 << 20), new SplittableRandom(7));

@@ -41,9 +41,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Five real Logs and the real Election of n1, which leads term 1 or follows, under a clock that the test moves. The
- * test decides what arrives and what hangs; what Election and Log make of that is theirs. The other Elections answer
- * heartbeats, and the one that leads sends them.
+ * Five real Logs and the real Election of n1, which leads term 1 or follows, on a manual clock. The test controls which
+ * messages arrive and what hangs. The other Elections are fakes that answer heartbeats or, as leader, send them.
  */
 public final class Situation {
     public static final Duration T = Duration.ofMillis(500);
@@ -55,9 +54,9 @@ public final class Situation {
     final Set<String> ill = new HashSet<>();
     final Map<String, ReplicatedLog> logs = new TreeMap<>();
     final Election election;
-    /** Which of the Logs' messages arrive, by the node that is not n1. */
+    /** Which Log messages are delivered, keyed by the node other than n1. */
     Predicate<LogRpc> arrives = message -> true;
-    /** Whose Log hears and says nothing. */
+    /** The nodes whose Log neither receives nor sends. */
     final Set<String> logCut = new HashSet<>();
 
     boolean logHangs;
@@ -93,7 +92,7 @@ public final class Situation {
         elected(election.start(now));
     }
 
-    /** A group that n1 leads, and in which all is well. */
+    /** A healthy group that n1 leads. */
     static Situation leading() {
         return leading(64 << 20);
     }
@@ -109,7 +108,7 @@ public final class Situation {
         return following(NODES);
     }
 
-    /** A group that n2 leads, founded by these; n1 runs, whether it belongs to them or not. */
+    /** A group with these initial members that n2 leads. n1 runs even if it is not one of them. */
     static Situation following(List<String> founders) {
         Situation situation = new Situation(64 << 20, founders);
         situation.leads = "n2";
@@ -186,7 +185,7 @@ public final class Situation {
                 .toList();
     }
 
-    /** The one sentence of this kind. */
+    /** The message of the only finding of this kind. */
     String sentence(Finding.Kind kind) {
         List<String> sentences = sentences(kind);
         if (sentences.size() != 1) {

@@ -24,7 +24,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** The handshake and the framing of a link, fed damaged bytes in arbitrary pieces. */
+/** Fuzzes a link's handshake and framing with corrupt bytes, split at arbitrary points. */
 final class LinkFuzzTest {
     private static final String PEER = "127.0.0.1:1111";
     private static final byte[] PATH = Link.path("bank/log");

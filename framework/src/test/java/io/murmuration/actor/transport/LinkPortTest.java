@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two ends in one process, over real sockets. */
+/** Tests both ends of a link in one process, over real sockets. */
 @Timeout(60)
 class LinkPortTest {
     private static final String A = "127.0.0.1:1111";
@@ -121,7 +121,7 @@ class LinkPortTest {
         }
     }
 
-    /** A fold may take long, while the heartbeats of other groups leave by the same connection. */
+    /** A fold may be slow, and other groups' heartbeats use the same connection. */
     @Test
     void whatALoopKeepsForTheEndOfItsTurnHoldsNoOtherLoopUp() throws Exception {
         connect();
@@ -265,7 +265,7 @@ class LinkPortTest {
 
     @Test
     void whoIsNotHeardAnyMoreIsNotSentTo() throws Exception {
-        // It greets as it should, and says nothing more.
+        // It completes the handshake and then falls silent.
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             UUID token = UUID.randomUUID();
             a.port.dial(B, new InetSocketAddress(InetAddress.getLoopbackAddress(), silent.getLocalPort()), token);
@@ -282,7 +282,7 @@ class LinkPortTest {
                 answer.flip().get(bytes);
                 taken.getOutputStream().write(frame(bytes));
                 await().until(() -> a.links.other(B).linked());
-                // Nothing is due, so that silence means nothing.
+                // No reply is due, so silence is not a failure.
                 atA.expectNoMessage(Duration.ofSeconds(4));
                 assertThat(a.send(B, wire("are you there?"))).isTrue();
                 await().atMost(10, SECONDS).until(() -> !a.links.other(B).linked());
@@ -313,7 +313,9 @@ class LinkPortTest {
         assertThat(atB.receiveMessage()).isEqualTo(wire("to its next life"));
     }
 
-    /** As when the process has no file descriptors left: who has connected waits, and the socket stays ready. */
+    /**
+     * As when the process is out of file descriptors: the connection waits in the backlog, and the socket stays ready.
+     */
     @Test
     void whoCannotBeTakenIsTakenLaterAndKeepsNoLoopBusy() throws Exception {
         AtomicBoolean full = new AtomicBoolean(true);
@@ -329,7 +331,7 @@ class LinkPortTest {
         a.port.dial(B, b.at(), b.links.token);
         await().atMost(10, SECONDS).until(() -> tries.get() > 0);
 
-        // The loop looks at its sockets after each of these.
+        // The loop polls its sockets after each of these.
         for (int i = 0; i < 1_000; i++) {
             CompletableFuture.runAsync(() -> {}, b.loop).get(10, SECONDS);
         }
@@ -353,7 +355,7 @@ class LinkPortTest {
 
     private void connect() {
         await().atMost(10, SECONDS).until(() -> {
-            // Again each time: one that is not answered for long is given up.
+            // Reconnects each time, because a connection that stays unanswered is abandoned.
             a.port.dial(B, b.at(), b.links.token);
             return a.links.other(B).linked() && b.links.other(A).linked();
         });
@@ -391,7 +393,7 @@ class LinkPortTest {
         }
     }
 
-    /** One node's. */
+    /** One node's end of the link. */
     private static final class End {
         final Links links = new Links();
         final EventLoop loop;

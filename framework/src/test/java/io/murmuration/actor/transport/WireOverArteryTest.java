@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Every message through the real transport: its buffers are pooled, direct and little endian. */
+/** Sends every message through the real transport, whose buffers are pooled, direct and little-endian. */
 class WireOverArteryTest {
     private static final String REMOTING = """
             pekko.actor.provider = cluster

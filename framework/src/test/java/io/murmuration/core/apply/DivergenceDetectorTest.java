@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Who differs from a majority stops; without a majority nobody does. */
+/** A replica that differs from a majority stops. Without a majority, none stops. */
 class DivergenceDetectorTest {
     private final List<Effect> out = new ArrayList<>();
     private final DivergenceDetector divergence = fresh();
@@ -39,7 +39,7 @@ class DivergenceDetectorTest {
         return divergence.reported(peer, hash(index, chain), out);
     }
 
-    /** A report of a member that encodes replies otherwise. */
+    /** A report of a member that encodes replies differently. */
     private Diverged saysOtherwise(Peer peer, long index, long chain) {
         return divergence.reported(peer, new OutcomeHash(index, Till.SHAPE + 1, chain), out);
     }

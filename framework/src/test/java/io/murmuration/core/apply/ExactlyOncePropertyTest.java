@@ -20,11 +20,11 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random histories of Gateways that retry, reorder and double; each failure names its seed. */
+/** Checks random histories of Gateways that retry, reorder and duplicate commands. Each failure reports its seed. */
 class ExactlyOncePropertyTest {
     private static final int HISTORIES = 60;
 
-    /** What Gateways made of some commands, and how the log came to look. */
+    /** The commands that Gateways sent, and the resulting log. */
     private record History(List<Entry> log, Map<String, Long> proposed) {}
 
     /** A Gateway that sends each command one to four times, late and out of order, within its window. */
@@ -45,7 +45,7 @@ class ExactlyOncePropertyTest {
         return copies;
     }
 
-    /** All copies of a serial carry one command: which one depends on the serial alone. */
+    /** The command depends only on the sequence number, so all copies carry the same one. */
     private static Object commandOf(int gateway, long serial) {
         return serial % 7 == 0 ? new Till.Refuse("r" + serial) : new Till.Pay(gateway + "-" + serial);
     }
@@ -77,9 +77,7 @@ class ExactlyOncePropertyTest {
         return new History(log, proposed);
     }
 
-    /**
-     * The history without what was said before: the first copy of each serial stays, at its index; the rest is a no-op.
-     */
+    /** The history without duplicates: the first copy of each command keeps its index, and the others become no-ops. */
     private static List<Entry> deduplicated(List<Entry> log) {
         Set<String> seen = new HashSet<>();
         return log.stream()

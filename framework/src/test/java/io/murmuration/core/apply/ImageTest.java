@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a Machine is at an index: when it is taken, and that a restored Machine goes on as the one it was taken of. */
+/** Tests when a Machine's snapshot image is taken, and that a restored Machine behaves like the original. */
 class ImageTest {
     private static final UUID GROUP = new UUID(9, 9);
     private static final Reader NOBODY = (state, applied) -> {};
@@ -35,7 +35,7 @@ class ImageTest {
         return entries;
     }
 
-    /** The image of a machine that was fed so many entries. */
+    /** The image of a Machine that has applied this many entries. */
     private static Image<?> imageAt(int index) {
         Machine<List<String>> machine = Till.fresh();
         List<Entry> log = new ArrayList<>(List.of(

@@ -18,7 +18,7 @@ class LogTimeTest {
         assertThat(time.at(5_500)).isEqualTo(new LogTime(5_500, 500));
     }
 
-    /** Else nothing would expire for an hour: no lease, no session. */
+    /** Otherwise no lease or session would expire for an hour. */
     @Test
     void elapsedGoesOnBehindAClockThatWasAnHourAheadAndIsSetRight() {
         long hour = 3_600_000;

@@ -48,7 +48,7 @@ class LoggedTimeTest {
             for (long serial = 1; serial <= 40; serial++) {
                 if (random.nextInt(5) == 0) {
                     term++;
-                    clock += random.nextLong(200_000_000) - 100_000_000; // another leader, whose clock is another
+                    clock += random.nextLong(200_000_000) - 100_000_000; // a new leader with a different clock
                 }
                 clock += random.nextInt(20_000);
                 EntryId id = new EntryId(log.size() + 1, term);

@@ -222,7 +222,7 @@ class MachineTest {
         }
     }
 
-    /** As Kotlin, Scala and Lombok throw what is not declared. */
+    /** Throws an undeclared checked exception, as Kotlin, Scala and Lombok can. */
     @SuppressWarnings("unchecked")
     private static <T extends Throwable> void sneak(Throwable thrown) throws T {
         throw (T) thrown;

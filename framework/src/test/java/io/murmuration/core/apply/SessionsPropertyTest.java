@@ -21,15 +21,15 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The table of sessions against the same rules written without any care for speed; each failure names its seed. */
+/** Compares the session table with a naive implementation of the same rules. Each failure reports its seed. */
 class SessionsPropertyTest {
     private static final int STEPS = 20_000;
     private static final int LIVES = 9;
 
-    /** What the table promises, by lists that are searched from end to end. */
+    /** A naive model of the table that uses linear searches. */
     private static final class Model {
         private final Bounds bounds;
-        /** The one that was looked up last is the last. */
+        /** Ordered by use, with the most recent last. */
         private final List<Open> open = new ArrayList<>();
 
         private final List<Snapshot.Gone> gone = new ArrayList<>();

@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 
-/** A machine for tests whose state shows how often and in which order commands took effect; and entries for it. */
+/** A test state machine whose state shows how often and in which order commands were applied, with entry factories. */
 public final class Till {
     static final TestCodec CODEC = new TestCodec();
-    /** That of a codec of which nothing is known. */
+    /** The reply shape of an unknown codec. */
     static final long SHAPE = CODEC.replyShape();
 
     static final UUID LIFE = new UUID(1, 1);
@@ -37,7 +37,7 @@ public final class Till {
     public sealed interface Order<R> extends Command<R>, Serializable
             permits Pay, Refuse, Burn, Fill, Opaque, Mute, Ask, Note {}
 
-    /** Appends itself to the state; replies how many came before. */
+    /** Appends itself to the state and replies with the number of earlier payments. */
     public record Pay(String what) implements Order<Integer> {}
 
     /** Is always rejected. */
@@ -46,19 +46,19 @@ public final class Till {
     /** Its fold throws. */
     public record Burn() implements Order<String> {}
 
-    /** Replies so many bytes. */
+    /** Replies with this many bytes. */
     public record Fill(int bytes) implements Order<byte[]> {}
 
-    /** Takes effect and replies what no codec takes. */
+    /** Is applied, and its reply cannot be encoded. */
     public record Opaque() implements Order<Object> {}
 
     /** Takes effect and replies null. */
     public record Mute() implements Order<String> {}
 
-    /** Replies what the fold is told of the entry. */
+    /** Replies with the entry metadata that the fold receives. */
     public record Ask() implements Order<String> {}
 
-    /** Appends to the state, and replies, all that the fold is told of the entry. */
+    /** Appends all the entry metadata that the fold receives to the state, and replies with it. */
     public record Note() implements Order<String> {}
 
     private static String told(Meta meta) {

@@ -34,7 +34,7 @@ class UpgradeTest {
 
     record Deny() implements Step<Long> {}
 
-    /** One that encodes replies otherwise in each version. */
+    /** A codec that encodes replies differently in each version. */
     private record Versioned(int version) implements Codec {
         @Override
         public Encoded encode(Object value) {
@@ -56,7 +56,7 @@ class UpgradeTest {
         }
     }
 
-    /** One node, which folds from some index on as no other does. */
+    /** A node that can diverge from a given index on. */
     private static final class Node {
         private final Peer peer;
         private int version = 1;
@@ -97,7 +97,7 @@ class UpgradeTest {
     private final List<Node> nodes = List.of(new Node(Till.SELF), new Node(Till.SECOND), new Node(Till.THIRD));
     private final List<Entry> log = new ArrayList<>(List.of(entry(1, Till.open(Till.LIFE, "n1"))));
 
-    /** All that were not stopped fold so many more entries, and hear of each other; but one report of ten is lost. */
+    /** The running nodes apply this many more entries and exchange reports, of which one in ten is lost. */
     private void fold(int count, Random random) {
         int target = log.size() + count;
         while (log.size() < target) {

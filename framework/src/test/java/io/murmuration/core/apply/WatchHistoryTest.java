@@ -14,7 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class WatchHistoryTest {
-    /** With that of {@link Encoded#size}. */
+    /** Includes the overhead of {@link Encoded#size}. */
     private static final int OVERHEAD = WatchHistory.OVERHEAD + 16;
 
     private static final int SIZE = OVERHEAD + 10;
@@ -107,7 +107,7 @@ class WatchHistoryTest {
         assertThat(all(history, 1)).containsExactly(3L, 4L, 5L);
     }
 
-    /** As on a node with many groups, of which another one is busy each time. */
+    /** As on a node with many groups that are busy in turn. */
     @Test
     void whatWasGivenBackTakesNoRoom() {
         WatchHistory history = new WatchHistory(CODEC, 16 << 20);

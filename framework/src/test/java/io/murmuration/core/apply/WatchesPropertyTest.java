@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Watchers poll at random times while a Machine applies commands, restarts from its own snapshot, or installs one from
- * another node: each receives a slice of the one sequence of all commands, and it ends only where it must.
+ * another node: each receives a slice of the sequence of all commands, which ends only where it must.
  */
 class WatchesPropertyTest {
     private static final int ENTRIES = 1_500;
@@ -28,7 +28,7 @@ class WatchesPropertyTest {
 
     private List<Changed> truth = List.of();
 
-    /** Asks, keeps what it is told, and looks whether it fits. */
+    /** Polls, records the replies and verifies them. */
     private final class Reader implements Watcher {
         private long began;
         private long cursor;

@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Admin requests are repeated to the current leader until they are settled. */
+/** Admin requests are resent to the current leader until they have a result. */
 final class AdminRequestTrackerTest {
     private static final long MILLI = 1_000_000;
     private static final long TERM = 5;
@@ -51,7 +51,7 @@ final class AdminRequestTrackerTest {
         return new ClientRpc.Ruled(control.life(), control.id(), ruling, TERM);
     }
 
-    /** Ordered, and confirmed to the leader of the term. */
+    /** A request that was submitted and then confirmed to the leader of the term. */
     private ClientRpc.Control confirmed(long now) {
         ClientRpc.Control first = ordered(now);
         return confirms(first, new Ticket(TERM, 1), now);
@@ -207,7 +207,7 @@ final class AdminRequestTrackerTest {
         assertThat(said).isEmpty();
     }
 
-    /** It may be cut off, and does not know what a later leader is doing for this order. */
+    /** A former leader may be partitioned, and does not know what a later leader is doing with this request. */
     @Test
     void whoLedEarlierNeitherGetsTheOrderNorEndsIt() {
         // given

@@ -17,7 +17,7 @@ import java.util.UUID;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What must hold of a client whatever its group does to it. Each block of seeds prints the one that fails. */
+/** Checks the client's invariants under arbitrary group behavior. Each block of seeds prints the seed that fails. */
 class ClientPropertyTest {
     /** More by {@code -Dmurmuration.seeds=...}; the first ones are always the same. */
     private static final int SEEDS_PER_BLOCK = Integer.getInteger("murmuration.seeds", 15);
@@ -37,12 +37,12 @@ class ClientPropertyTest {
             }
         }
 
-        // A run in which nothing goes wrong proves nothing: all kinds of ends must have been seen.
+        // A run without failures proves nothing, so every kind of outcome must have occurred.
         assertThat(tally.answers).isGreaterThan(40 * SEEDS_PER_BLOCK);
         assertThat(tally.readsDone).isGreaterThan(40 * SEEDS_PER_BLOCK);
         assertThat(tally.sessionsLost).isGreaterThan(SEEDS_PER_BLOCK);
         assertThat(tally.sessionsRenewed).isGreaterThan(SEEDS_PER_BLOCK / 4);
-        // Orders have tests of their own.
+        // Admin requests have their own tests.
         assertThat(tally.failures.keySet())
                 .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(Failure.DECLINED)));
         assertThat(tally.failures.values())
@@ -131,9 +131,9 @@ class ClientPropertyTest {
             assertThat(client.wakeAt()).isEqualTo(Long.MAX_VALUE);
         }
 
-        // ---- what happens
+        // ---- events
 
-        /** A node's process is said to be gone, which need not be true. */
+        /** Delivers a hint, possibly false, that a node's process is down. */
         private void hint() {
             if (group.isKind()) {
                 return;

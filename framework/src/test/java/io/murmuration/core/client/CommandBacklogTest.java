@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Backlog and what is in flight, as {@link CommandTracker} has them, against trees that say the same slowly. */
+/** Compares the backlog and in-flight commands of {@link CommandTracker} with a simple tree-based model. */
 class CommandBacklogTest {
     private static final int RETRY_AFTER = 400;
 
@@ -76,7 +76,7 @@ class CommandBacklogTest {
                 }
             }
         } else if (dice < 80) {
-            // Some of what is on its way is refused.
+            // Some of the commands in flight are rejected.
             List<PendingCommand> refused = all.values().stream()
                     .filter(command -> command.batch != null && random.nextInt(8) == 0)
                     .toList();

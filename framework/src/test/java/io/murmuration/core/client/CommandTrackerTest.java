@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Sessions, serials, batches and retries, one rule each (§8, thesis 6.3). */
+/** Sessions, sequence numbers, batches and retries, one rule each (§8, thesis 6.3). */
 class CommandTrackerTest {
     private static final Duration LONG = Duration.ofHours(1);
 
@@ -231,7 +231,7 @@ class CommandTrackerTest {
         assertThat(at).startsWith(3L, 9L, 21L, 33L, 45L).hasSizeLessThan(15);
     }
 
-    /** Else a disk that is slow would have to write each command three times. */
+    /** Otherwise a slow disk would have to write each command three times. */
     @Test
     void waitsForASlowLeaderTwiceAsLongAsItTookBefore() {
         Driver driver = Driver.inSession();

@@ -13,12 +13,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DeadlineQueueTest {
-    /** The clock wraps on the way. */
+    /** The clock overflows during the test. */
     private static final long BEGIN = Long.MAX_VALUE - 5_000;
 
     private record Time(long at, long number) {}
 
-    /** How many of a hundred callers wait for another time than the rest. */
+    /** The parameter is the percentage of callers whose timeout differs from the rest. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 30, 100})
     void ringsInTheOrderOfATree(int strange) {

@@ -13,7 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Speaks to a {@link Client} as a shell does, with a clock of its own, and keeps the effects. Mutable. */
+/** Drives a {@link Client} as its actor does, on a manual clock, and records the effects. Mutable. */
 final class Driver {
     /** T of all tests. */
     static final Duration T = Duration.ofMillis(500);
@@ -59,7 +59,7 @@ final class Driver {
         did(client.leaderIs(1, "n2", now));
     }
 
-    /** Asks and flushes; the request's number. */
+    /** Submits a command, flushes, and returns the request's number. */
     long ask(Duration timeout) {
         return ask(COMMAND, timeout);
     }
@@ -93,7 +93,7 @@ final class Driver {
         return new Request(++lastNumber, now, now + timeout.toNanos());
     }
 
-    /** Lets time pass, waking the client when it wants to be woken. */
+    /** Advances the clock and fires the client's timers. */
     void pass(Duration time) {
         long end = now + time.toNanos();
         for (int wakes = 0; client.wakeAt() != Long.MAX_VALUE && client.wakeAt() - end <= 0; wakes++) {
@@ -150,7 +150,7 @@ final class Driver {
         return taken;
     }
 
-    /** The one message of this kind since the last take; takes all. */
+    /** Drains the effects and returns the only message of this kind. */
     <M extends ClientRpc> M sent(Class<M> kind) {
         List<M> sent = allSent(kind);
         if (sent.size() != 1) {
@@ -159,7 +159,7 @@ final class Driver {
         return sent.get(0);
     }
 
-    /** All messages of this kind since the last take; takes all. */
+    /** Drains the effects and returns all messages of this kind. */
     <M extends ClientRpc> List<M> allSent(Class<M> kind) {
         return take().stream()
                 .filter(Effect.Send.class::isInstance)
@@ -169,7 +169,7 @@ final class Driver {
                 .toList();
     }
 
-    /** Whom something was sent to since the last take; takes all. */
+    /** Drains the effects and returns the recipients of all messages. */
     List<String> targets() {
         return take().stream()
                 .filter(Effect.Send.class::isInstance)
@@ -177,7 +177,7 @@ final class Driver {
                 .toList();
     }
 
-    /** In which way the one failed request failed; takes all. */
+    /** Drains the effects and returns the failure of the only failed request. */
     Effect.Fail failed() {
         List<Effect.Fail> failed = take().stream()
                 .filter(Effect.Fail.class::isInstance)

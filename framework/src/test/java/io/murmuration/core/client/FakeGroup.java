@@ -19,10 +19,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group as a client sees it, as unkind as a real one may be: it loses, delays and doubles answers, loses and delays
- * requests, changes leaders, drops what was appended or commits it late, forgets sessions, hints wrongly, and has no
- * room. It keeps the one promise on which a client builds: what is committed takes effect at most once in a session.
- * Mutable.
+ * A faulty group as a client sees it. It loses, delays and duplicates replies, loses and delays requests, changes
+ * leaders, drops appended entries or commits them late, forgets sessions, gives wrong hints and reports overload. It
+ * keeps the one guarantee that a client relies on: a committed command is applied at most once per session. Mutable.
  */
 final class FakeGroup {
     static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");
@@ -30,7 +29,7 @@ final class FakeGroup {
 
     private record Event(long time, long order, Runnable what) {}
 
-    /** A copy of a command, or of an Open if the serial is 0. */
+    /** A copy of a command, or of an Open if the sequence number is 0. */
     private record Appended(
             String leader,
             ClientRpc message,
@@ -99,7 +98,7 @@ final class FakeGroup {
 
     // ---- faults
 
-    /** From now on one leader stays, nothing is lost, and all is said within milliseconds. */
+    /** From now on the leader is stable, nothing is lost, and messages arrive within milliseconds. */
     void heal(BiConsumer<Long, String> leaderIs) {
         kind = true;
         elect("n3");
@@ -125,7 +124,7 @@ final class FakeGroup {
         int kept = random.nextInt(uncommitted.size() + 1);
         List<Appended> gone = List.copyOf(uncommitted.subList(kept, uncommitted.size()));
         List<Appended> survivors = List.copyOf(uncommitted.subList(0, kept));
-        // The old leader steps down and can only say that it does not know; of what is replaced it may learn so later.
+        // The old leader steps down and can only report an unknown outcome. It may learn later what was replaced.
         for (Appended each : uncommitted) {
             refuse(each.leader(), each.message(), serials(each), Refusal.NOT_LEADER, hint(), false);
         }
@@ -153,14 +152,14 @@ final class FakeGroup {
         if (!kind && chance(0.1)) {
             return;
         }
-        // A request may come very late, to a node that leads by then. It comes once: the transport doubles nothing.
+        // A request may arrive very late, at a node that leads by then. The transport never duplicates it.
         long delay = kind ? millis(5) : chance(0.05) ? millis(3_000) : millis(100);
         after(delay, () -> receive(node, request));
     }
 
     private void receive(String node, ClientRpc request) {
         if (!kind && node.equals("n5") && chance(0.7)) {
-            return; // an unwell node
+            return; // an unhealthy node
         }
         if (request instanceof ClientRpc.ReadIndex read) {
             readIndex(node, read);

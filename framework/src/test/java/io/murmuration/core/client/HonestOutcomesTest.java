@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What may be said at the deadline: not applied only if no copy left, or each that left was surely refused. */
+/**
+ * At its deadline, a command is reported as not applied only if no copy was sent or every copy was definitely rejected.
+ */
 class HonestOutcomesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whom to ask, as it shows in what is sent (§8). */
+/** Tests which nodes the client tries when it searches for the leader (§8). */
 class LeaderSearchTest {
     private static final Duration LONG = Duration.ofHours(1);
 
@@ -207,7 +207,7 @@ class LeaderSearchTest {
         assertThat(sure.node()).as("it is what the Election says").isEqualTo("n3");
     }
 
-    /** The group has moved on: the next turn begins where this one's hints have led, however long the way is. */
+    /** The group has moved on, so the next pass starts where this pass's hints ended, however long the chain is. */
     @Test
     void asksAlsoThoseToWhomHintsHaveLed() {
         Driver driver = Driver.inSession();

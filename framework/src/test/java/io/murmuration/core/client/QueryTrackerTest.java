@@ -20,7 +20,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
-/** Typed queries from the asker's side, on a node without a replica. */
+/** Tests the client side of typed queries, on a node without a replica. */
 class QueryTrackerTest {
     private static final Duration LONG = Duration.ofSeconds(10);
     private static final Duration T = Driver.T;
@@ -393,7 +393,7 @@ class QueryTrackerTest {
                 .containsOnly("n1");
     }
 
-    /** Nodes answer, refuse or are silent as it comes; messages are late, lost and doubled. */
+    /** Nodes randomly reply, refuse or stay silent. Messages are delayed, lost and duplicated. */
     @RepeatedTest(50)
     void eachQueryEndsOnceByItsDeadlineAndIsAnsweredIfAnyNodeIsWell(RepetitionInfo repetition) {
         long seed = repetition.getCurrentRepetition() * 7_919L;

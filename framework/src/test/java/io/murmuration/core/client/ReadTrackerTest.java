@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads from the asker's side (thesis 6.4). */
+/** Tests the client side of reads (thesis 6.4). */
 class ReadTrackerTest {
     private static final Duration LONG = Duration.ofHours(1);
     private static final Duration OVERDUE = Driver.T.dividedBy(ReadTracker.OVERDUE_PARTS);

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Sessions that end: how a Gateway keeps its own, and what it says when it could not (thesis 6.3). */
+/** Tests how a Gateway keeps its session alive, and what it reports when the session has expired (thesis 6.3). */
 class RenewalTest {
     private static final Duration LONG = Duration.ofHours(1);
     private static final Duration PAUSE =
@@ -216,7 +216,7 @@ class RenewalTest {
         assertThat(driver.failed().failure()).isEqualTo(Failure.UNKNOWN);
     }
 
-    /** The answers come in several messages, in any order and doubled. The retry keeps the order of asking. */
+    /** Replies arrive in several messages, reordered and duplicated. The retry keeps the submission order. */
     @Test
     void hearsWhatBecameOfAllThatLeftInASessionThatHasEnded() {
         driver.ask(commandOf(1), LONG);

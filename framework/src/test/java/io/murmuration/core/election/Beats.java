@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A leader's time, in steps of a heartbeat: in each, its own actors and the others answer as the test says. */
+/** Advances a leader's clock one heartbeat at a time. The test specifies how its own actors and its peers respond. */
 final class Beats {
     static final Duration BEAT = Rig.T.dividedBy(10);
 
-    /** What an other node answers each heartbeat with. */
+    /** How a peer replies to each heartbeat. */
     record Says(Peer peer, EntryId last, long applied, boolean healthy, int priority) {
         static Says well(Peer peer, EntryId last) {
             return new Says(peer, last, 0, true, 0);
@@ -37,7 +37,11 @@ final class Beats {
         this.start = rig.now;
     }
 
-    /** @param own answers the pulses of this node, or does not */
+    /**
+     * Advances the clock.
+     *
+     * @param own answers this node's health probes, or ignores them
+     */
     Beats pass(Duration time, Consumer<Election> own, Says... others) {
         long end = rig.now + time.toNanos();
         while (rig.now - end < 0) {
@@ -57,7 +61,7 @@ final class Beats {
         return this;
     }
 
-    /** Which round a candidate-to-be has answered is another test's business. */
+    /** Removes round numbers, which another test covers. */
     static List<Effect> withoutRounds(List<Effect> effects) {
         return effects.stream()
                 .map(effect -> effect instanceof Effect.Send send && send.message() instanceof CampaignNow order

@@ -189,7 +189,7 @@ final class CandidacyTest {
         assertThat(rig.role()).isEqualTo(Role.CANDIDATE);
     }
 
-    /** A slow disk may keep a vote for longer than its candidate waits. */
+    /** A slow disk may delay a vote beyond the candidate's timeout. */
     @Test
     void voteOfTheSameTermCountsAlsoBehindTheTimeout() {
         Rig rig = Rig.of(THREE);
@@ -291,7 +291,7 @@ final class CandidacyTest {
         assertThat(said(rig.settle(first))).hasSize(2);
     }
 
-    /** Whatever the clock shows: it may be negative. */
+    /** Holds for any clock value, including a negative one. */
     @Test
     void waitsForNothingBeforeItStarts() {
         assertThat(Rig.unopened(THREE, Ballot.NONE, EntryId.NONE).election.wakeAt())
@@ -407,7 +407,7 @@ final class CandidacyTest {
         assertThat(all).contains(new Effect.LeaderIs(4, null));
     }
 
-    /** It was on its way for long: the hand-over was given up meanwhile, and its leader leads on. */
+    /** The message was delayed: the transfer has been abandoned, and the leader is still in office. */
     @Test
     void campaignNowThatComesLateIsNotObeyed() {
         Rig rig = Rig.following(THREE, 3, END);
@@ -428,7 +428,7 @@ final class CandidacyTest {
         assertThat(rig.role()).as("a later round was answered less than T ago").isEqualTo(Role.CANDIDATE);
     }
 
-    /** Its rounds began at 1 again: what a leader of an earlier term knew says nothing. */
+    /** Round numbers restart at 1, so those known to the leader of an earlier term mean nothing. */
     @Test
     void roundsOfAnEarlierTermDoNotCountForCampaignNow() {
         Rig rig = Rig.following(THREE, 3, END);

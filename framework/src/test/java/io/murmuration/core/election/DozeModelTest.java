@@ -9,8 +9,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Seeded random runs of whole groups of Elections that may doze, with a {@link Vigil} on each node. The seed is in the
- * name of a failure.
+ * Seeded random runs of groups of Elections that may become quiescent, with a {@link Vigil} on each node. A failure
+ * reports its seed.
  */
 final class DozeModelTest {
     private static final int SEEDS = 60;
@@ -34,7 +34,7 @@ final class DozeModelTest {
         }
     }
 
-    /** A lease as long as T would show whether anybody votes whose leader may still hold one. */
+    /** A lease as long as T exposes any node that votes while its leader may still hold a lease. */
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {3, 5})
     void isSafeWhenItIsDisturbedInItsSleep(int size) {
@@ -74,11 +74,11 @@ final class DozeModelTest {
 
         model.quiet(60_000);
 
-        // Two heartbeats and two answers each 2 T, where each T/10 would make 4,800.
+        // Two heartbeats and two replies every 2 T, where one every T/10 would give 4,800.
         assertThat(model.said - before).isBetween(200L, 250L);
     }
 
-    /** As fast as a group that is awake, unless only the Election hangs: that is found as late as all that hangs. */
+    /** As fast as in an active group, unless only the Election hangs, which takes as long to detect as any stall. */
     @ParameterizedTest
     @EnumSource
     void aLeaderThatIsLostWhileTheGroupDozesIsReplaced(Misfortune misfortune) {
@@ -109,7 +109,7 @@ final class DozeModelTest {
         }
     }
 
-    /** Who hangs alone among the others leaves the leader a majority; two of them do not. */
+    /** One hung follower leaves the leader a majority, but two do not. */
     @Test
     void aLeaderWhoseMajorityHangsStepsDownWithinFiveTimeouts() {
         for (long seed = 1; seed <= SEEDS; seed++) {

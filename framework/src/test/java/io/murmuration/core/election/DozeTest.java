@@ -25,13 +25,13 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
-/** A group of which nobody asks anything: who speaks when, and what wakes it. */
+/** Tests quiescence: which messages an idle group sends, and what wakes it. */
 final class DozeTest {
     private static final ElectionSettings DOZING = new ElectionSettings(T, 0, OptionalInt.empty(), true);
     private static final ElectionSettings LEASES = new ElectionSettings(T, 0, OptionalInt.of(10), true);
     private static final EntryId END = new EntryId(5, 1);
 
-    /** Time passes; this node's parts answer their pulses and the others their heartbeats. */
+    /** Advances the clock while local actors answer health probes and peers answer heartbeats. */
     private static List<Effect> passes(Rig rig, Duration time, EntryId others, Peer... answering) {
         long end = rig.now + time.toNanos();
         List<Effect> all = new ArrayList<>();
@@ -229,7 +229,7 @@ final class DozeTest {
         assertThat(rig.election.wakeAt() - rig.now).isEqualTo(Beats.BEAT.toNanos());
     }
 
-    /** Where each read came to a group asleep, each would wait for a round. */
+    /** If the group became quiescent between reads, each read would wait for a round. */
     @Test
     void whoIsAskedOftenStaysAwakeAlsoIfALeaseAnswers() {
         Rig rig = Rig.leading(THREE, LEASES);
@@ -245,7 +245,7 @@ final class DozeTest {
         assertThat(only(Effect.Answer.class, effects)).hasSize(20);
     }
 
-    /** They doze at once, and this node only when all have said so. */
+    /** Followers become quiescent immediately, but the leader only after all have confirmed. */
     @Test
     void whoWasToldToDozeIsWokenByALeaderThatWasStillAwake() {
         Rig rig = Rig.leading(THREE, DOZING);
@@ -278,7 +278,7 @@ final class DozeTest {
         assertThat(only(Effect.Doze.class, effects)).containsExactly(new Effect.Doze(List.of("n2", "n3")));
     }
 
-    /** The word to wake goes its own way, and is said once. */
+    /** The wake-up message takes a separate path and is sent only once. */
     @Test
     void aHeartbeatThatWasOvertakenPutsNobodyToSleep() {
         Rig rig = follower();
@@ -328,7 +328,7 @@ final class DozeTest {
         assertThat(beats(effects)).hasSize(2).noneMatch(Heartbeat::doze);
     }
 
-    /** What it said up to two T ago would be too old for it to take over upon. */
+    /** Its last report may be two T old, which is too stale for a leadership transfer. */
     @Test
     void whoIsToTakeOverIsAskedAnew() {
         Rig wanted = asleep(DOZING);

@@ -17,9 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * N Elections with a naive Log each, a network that loses, doubles and delays, disks that are slow, mailboxes between
- * the actors of a node that are slow too, pauses and crashes: all drawn from one seed, on a clock of its own. Checks
- * the invariants at every step.
+ * Simulates N Elections, each with a naive Log, on a virtual clock. One seed determines message loss, duplication and
+ * delay, slow disks, slow local mailboxes, pauses and crashes. Checks the invariants at every step.
  */
 final class ElectionModel {
     static final long MILLI = 1_000_000L;
@@ -35,16 +34,16 @@ final class ElectionModel {
     long now = 1_000 * MILLI;
     private long orders;
     boolean kind;
-    /** How many milliseconds each disk takes for a ballot; 0 for few, and now and then many. */
+    /** The milliseconds that a disk needs to store term and vote; 0 means usually fast and occasionally slow. */
     long sync;
     /** How many messages Elections have sent. */
     long said;
 
-    /** Who led each term, what is committed, and what is left to see at the end. */
+    /** The leader of each term. */
     final TreeMap<Long, String> leaders = new TreeMap<>();
 
     final List<Long> committed = new ArrayList<>();
-    /** The term in which each of them was committed. */
+    /** The term in which each entry was committed. */
     final List<Long> committedIn = new ArrayList<>();
 
     final Set<Long> confirmedReads = new LinkedHashSet<>();
@@ -66,7 +65,7 @@ final class ElectionModel {
         peers.forEach(peer -> nodes.add(new ModelNode(this, peer)));
     }
 
-    /** Trouble for a while: crashes, pauses and losses as drawn. */
+    /** Runs for a while with random crashes, pauses and message loss. */
     void trouble(long millis) {
         kind = false;
         for (long at = 0; at < millis; at += 100 + random.nextInt(2_400 / nodes.size())) {
@@ -82,7 +81,7 @@ final class ElectionModel {
         run(millis);
     }
 
-    /** Trouble in a group of which little is asked: seldom anything but a crash, a pause or a cut wakes it. */
+    /** Injects faults into a mostly idle group, which is rarely woken except by a crash, a pause or a partition. */
     void troubleInSleep(long millis) {
         kind = true;
         for (long at = random.nextInt(4_000); at < millis; at += random.nextInt(4_000)) {
@@ -96,7 +95,7 @@ final class ElectionModel {
         run(millis);
     }
 
-    /** Everyone is up, pauses run out, and every message arrives in good time. */
+    /** Runs without faults: all nodes are up, pauses end, and every message arrives promptly. */
     void quiet(long millis) {
         kind = true;
         nodes.forEach(node -> {
@@ -136,7 +135,7 @@ final class ElectionModel {
         now = end;
     }
 
-    /** The node that leads by its own account with a majority that follows it, or null. */
+    /** The node that considers itself leader and that a majority follows, or null. */
     @Nullable
     String settledLeader() {
         for (ModelNode node : nodes) {
@@ -170,7 +169,7 @@ final class ElectionModel {
         return random.nextInt(mostMillis * 1_000) * (MILLI / 1_000);
     }
 
-    /** Between nodes: may be lost, doubled, late, out of order. */
+    /** Sends a message between nodes. It may be lost, duplicated, delayed or reordered. */
     void carry(ModelNode from, String to, Runnable action) {
         ModelNode target = nodes.stream()
                 .filter(node -> node.peer.node().equals(to))

@@ -8,10 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Seeded random runs of whole groups of Elections. The seed is in the name of a failure: give it to {@link #run} alone
- * to see it again.
- */
+/** Seeded random runs of groups of Elections. A failure reports its seed; pass it to {@link #run} to reproduce it. */
 final class ElectionModelTest {
     private static final int SEEDS = 60;
     private static final ElectionSettings LEASES = new ElectionSettings(Rig.T, 0, OptionalInt.of(0));
@@ -41,7 +38,7 @@ final class ElectionModelTest {
         assertThat(reads).isGreaterThan(2 * SEEDS);
     }
 
-    /** A leader that cannot speak loses its followers, one that cannot hear steps down. */
+    /** A leader that cannot send loses its followers, and one that cannot receive steps down. */
     @ParameterizedTest(name = "deaf: {0}")
     @ValueSource(booleans = {true, false})
     void groupWhoseLeaderIsCutOffOneWayElectsAnotherAndKeepsIt(boolean deaf) {
@@ -56,7 +53,7 @@ final class ElectionModelTest {
             cut.deaf = deaf;
             cut.mute = !deaf;
 
-            // T until a deaf leader notices, at most 2 T until the first of the others stands, and a split vote.
+            // T until a deaf leader notices, at most 2 T until another node campaigns, and a split vote.
             model.quiet(3_000);
             String after = model.settledLeader();
             long term = model.highestTerm();
@@ -73,9 +70,7 @@ final class ElectionModelTest {
         }
     }
 
-    /**
-     * A ballot of the candidate and two of each voter are written one after the other: here that takes 3 T, and 6 T.
-     */
+    /** One term-and-vote write of the candidate and two of each voter happen in sequence: here 3 T and 6 T. */
     @ParameterizedTest(name = "{0} ms")
     @ValueSource(longs = {500, 1_000})
     void electsALeaderHoweverSlowTheDisksAre(long sync) {
@@ -94,7 +89,7 @@ final class ElectionModelTest {
         }
     }
 
-    /** All stand before one hears of another, and who has lost agrees to the next election sooner than votes come. */
+    /** All campaign before hearing from each other, and a loser grants the next pre-vote before the votes arrive. */
     @ParameterizedTest(name = "{0} nodes, {1} ms")
     @CsvSource({"3, 500", "4, 500", "5, 500", "4, 2000"})
     void electsOneOfManyThatStandTogetherHoweverSlowTheDisksAre(int size, long sync) {

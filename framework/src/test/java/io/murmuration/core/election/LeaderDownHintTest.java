@@ -24,11 +24,11 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
-/** What a node does when it is told that the process of another one is gone. */
+/** Tests how a node reacts to a hint that another node's process is down. */
 final class LeaderDownHintTest {
     private static final EntryId END = new EntryId(5, 3);
     private static final Peer N0 = Rig.peer("n0");
-    /** In which n1 is the second of those who are left when n2 is gone. */
+    /** A configuration in which n1 is the second of the remaining nodes when n2 is down. */
     private static final Members SECOND = Members.voting(List.of(N0, N1, N2));
 
     private static final ElectionSettings LEASES = new ElectionSettings(T, 0, OptionalInt.of(10));

@@ -228,7 +228,7 @@ final class LeadershipTest {
                 .containsExactly(new HeartbeatReply(3, 11, END, 5, true, 0));
     }
 
-    /** The writes of the entries may stand behind others, of snapshots and of entries that were replaced since. */
+    /** Entry writes may queue behind those of snapshots and of entries that have since been replaced. */
     @Test
     void aDiskThatFinishesAnyWriteGetsOn() {
         assertThat(saidAfterSixTimeouts(round -> round / 4)).isTrue();

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
-/** Reads that wait for no round: thesis 6.4.1. */
+/** Tests lease reads, which need no heartbeat round (thesis 6.4.1). */
 final class LeaseTest {
     private static final ElectionSettings LEASES = new ElectionSettings(T, 0, OptionalInt.of(10));
     private static final Duration SPAN = T.dividedBy(10).multipliedBy(9);

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When a process counts as gone, and who is told how often. */
+/** Tests when a process counts as down, who is notified and how often. */
 final class LivenessTest {
     private static final long T = 500_000_000L;
 

@@ -7,14 +7,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A naive Log for {@link ElectionModel}: it keeps the fence (F2), leads when told, sends its whole log in each message,
- * and commits its own term's entries when a majority holds them. What it holds is durable at once.
+ * A naive Log for {@link ElectionModel}. It enforces the fence (F2), leads on request, sends its whole log in each
+ * message, and commits entries of its own term once a majority holds them. Its entries are durable immediately.
  */
 final class ModelLog {
     /** The whole log of a leader; the term of each entry. */
     record Append(String leader, long term, List<Long> terms) {}
 
-    /** What one message or order leads to. */
+    /** The result of one message or request. */
     record Outcome(
             @Nullable Long termSeen,
             @Nullable String leaderHeard,

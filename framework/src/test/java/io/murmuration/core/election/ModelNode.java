@@ -26,11 +26,11 @@ final class ModelNode implements Effect.Port {
     int life;
     long pausedUntil;
     long cutUntil;
-    /** What it says is lost. */
+    /** Its outgoing messages are lost. */
     boolean mute;
-    /** What is said to it is lost. */
+    /** Its incoming messages are lost. */
     boolean deaf;
-    /** Its Election hangs, while its node goes on. */
+    /** Its Election hangs, while its node keeps running. */
     boolean hung;
 
     private Vigil vigil = new Vigil(Rig.T.toNanos());
@@ -74,7 +74,7 @@ final class ModelNode implements Effect.Port {
         }
     }
 
-    /** Runs when the process runs again; in the order of the mailbox. */
+    /** Runs when the process resumes, in mailbox order. */
     void whenAwake(Runnable action) {
         int meant = life;
         if (!up) {
@@ -154,7 +154,7 @@ final class ModelNode implements Effect.Port {
     public void answer(String node, ClientRpc message) {
         if (message instanceof ClientRpc.ReadReady ready) {
             model.confirmedReads.add(ready.id());
-            // Linearizable: what was committed when the read came is within the index that the asker will apply.
+            // Linearizability: the read index covers everything that was committed when the read arrived.
             assertThat(ready.index()).as("index of read %s", ready.id()).isGreaterThanOrEqualTo(ready.id());
         }
     }
@@ -238,8 +238,7 @@ final class ModelNode implements Effect.Port {
     }
 
     /**
-     * A read comes to a Log that believes it leads and has committed in its term. Its id is what the group has
-     * committed.
+     * Sends a read to a Log that believes it leads and has committed in its term. The id is the group's commit index.
      */
     void read() {
         if (!up || pausedUntil > model.now || log.leading < 0 || commit == 0) {

@@ -26,8 +26,8 @@ class RemovalTest {
     private static final Members MOVED = Members.voting(List.of(N3, N4, N5));
 
     /**
-     * n1, n2, n3 become n3, n4, n5, and the leader dies when only n1 holds the final members: n3 needs a majority of
-     * the old ones, whose logs are longer, so nobody but n1 can win.
+     * n1, n2, n3 change to n3, n4, n5, and the leader dies when only n1 holds the final configuration. n3 needs a
+     * majority of the old members, whose logs are longer, so only n1 can win.
      */
     @Test
     void whoHoldsUncommittedMembersWithoutItselfStandsAndIsElectedByTheOthers() {
@@ -128,7 +128,9 @@ class RemovalTest {
         assertThat(only(Effect.Send.class, asked)).extracting(Effect.Send::node).containsExactly("n2", "n3");
     }
 
-    /** A learner that has a leader's own name is another life of its disk: what is sent to that name comes back. */
+    /**
+     * A learner with the leader's own name is another incarnation, so a message to that name would reach the leader.
+     */
     @Test
     void aLeaderSendsNoHeartbeatToItsOwnName() {
         Peer other = new Peer("n1", new UUID(9, 9));

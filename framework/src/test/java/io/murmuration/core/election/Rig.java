@@ -15,8 +15,8 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 
 /**
- * One Election, n1, with a clock that the test moves. Store and Log answer only when the test says so: {@link #settle}
- * lets them answer all, the other methods let them answer nothing.
+ * The Election of n1 on a manual clock. Store and Log reply only on request: {@link #settle} delivers all their
+ * replies, and the other methods deliver none unless they say so.
  */
 public final class Rig {
     public static final Duration T = Duration.ofMillis(500);
@@ -31,7 +31,7 @@ public final class Rig {
     public final Election election;
     public Members members;
     public EntryId last;
-    /** Whether Log lets a node stand that the members do not name any more. */
+    /** Whether Log allows a node to campaign that is no longer in the configuration. */
     public boolean leaving;
 
     public long now = 5_000_000_000L;
@@ -46,19 +46,19 @@ public final class Rig {
         return new Peer(node, UUID.nameUUIDFromBytes(node.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** A node without a past, its Log open. */
+    /** A fresh node whose Log is open. */
     public static Rig of(Members members) {
         return of(members, Ballot.NONE, EntryId.NONE);
     }
 
-    /** A node that has been up for longer than the grace after a restart. */
+    /** A node that has been up for longer than the grace period after a restart. */
     public static Rig of(Members members, Ballot ballot, EntryId last) {
         Rig rig = restarted(members, ballot, last);
         rig.now += T.toNanos();
         return rig;
     }
 
-    /** A node that has just been started with this ballot, its Log open. */
+    /** A node that has just started with this term and vote, and whose Log is open. */
     public static Rig restarted(Members members, Ballot ballot, EntryId last) {
         Rig rig = new Rig(members, ElectionSettings.of(T), ballot, last);
         rig.settle(rig.election.start(rig.now));
@@ -102,7 +102,7 @@ public final class Rig {
         return rig;
     }
 
-    /** Lets the timer fire and two pre-votes come, until this node has asked for votes. */
+    /** Fires the timer and delivers the pre-vote of n2, so that this node requests votes. */
     public List<Effect> standsUntilCandidate() {
         settle(timerFires());
         return settle(receives(N2, new ElectionRpc.PreVoteReply(term(), term() + 1, true)));
@@ -112,7 +112,7 @@ public final class Rig {
         return election.received(from, message, now);
     }
 
-    /** The message comes, then Store and Log answer whatever was asked of them. */
+    /** Delivers the message, and then all replies of Store and Log. */
     public List<Effect> receivesAndSettles(Peer from, ElectionRpc message) {
         return settle(receives(from, message));
     }
@@ -180,7 +180,7 @@ public final class Rig {
         return found.get(0);
     }
 
-    /** What was said to other Elections, in order. */
+    /** The messages sent to other Elections, in order. */
     public static List<ElectionRpc> said(List<Effect> effects) {
         return only(Effect.Send.class, effects).stream()
                 .map(Effect.Send::message)

@@ -27,7 +27,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Who is to lead instead, and when. */
+/** Tests when leadership is transferred, and to which node. */
 final class TransferCoordinatorTest {
     private static final EntryId END = new EntryId(9, 1);
     private static final EntryId SHORT = new EntryId(5, 1);
@@ -38,7 +38,7 @@ final class TransferCoordinatorTest {
     private final Rig rig = Rig.leading(THREE);
     private final Beats beats = new Beats(rig);
 
-    /** All is well: Log, disk and Machine answer and nothing waits. */
+    /** A healthy node: Log, disk and Machine respond and nothing is pending. */
     private Consumer<Election> well() {
         return pulses(END, 9, 9, 9);
     }
@@ -463,7 +463,7 @@ final class TransferCoordinatorTest {
         assertThat(Rig.said(after)).containsExactly(new HeartbeatReply(3, 3, END, 0, false, 0));
     }
 
-    /** The latest round that it has answered: by that it knows how old the order is. */
+    /** The request carries the latest round that the target answered, from which it can tell the request's age. */
     @Test
     void whoIsToldToCampaignIsToldWhichRoundItAnswered() {
         beats.pass(T, well(), N2_WELL);

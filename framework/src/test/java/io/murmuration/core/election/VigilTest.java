@@ -60,7 +60,7 @@ final class VigilTest {
         assertThat(vigil.nodes()).containsExactly("n2");
     }
 
-    /** The word of the end is not held up behind the group's own messages. */
+    /** The node-down notification does not queue behind the group's own messages. */
     @Test
     void whoFallsAsleepBehindTheWordOfTheEndIsToldAtOnce() {
         vigil.left("n2", "g1", 5);

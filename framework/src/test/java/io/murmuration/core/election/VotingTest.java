@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What others ask of this node: fence F1 and F3. */
+/** Tests how this node handles vote requests (fence rules F1 and F3). */
 final class VotingTest {
     private static final EntryId END = new EntryId(5, 3);
 
@@ -46,7 +46,7 @@ final class VotingTest {
         assertThat(replied).containsExactly(new Effect.Send("n2", new VoteReply(4, true)));
     }
 
-    /** Where disks are slow, who votes would else stand against the one that it has just voted for. */
+    /** With slow disks, a voter would otherwise campaign against the candidate that it has just voted for. */
     @Test
     void waitsForItsCandidateFromWhenItsVoteIsDurable() {
         Rig rig = Rig.of(THREE, new Ballot(4, null), END);
@@ -58,7 +58,7 @@ final class VotingTest {
         assertThat(rig.election.wakeAt() - rig.now).isBetween(Rig.T.toNanos(), 2 * Rig.T.toNanos());
     }
 
-    /** Else the candidate would go on to the next term before it hears that it has won this one. */
+    /** Otherwise the candidate would move to the next term before it learns that it has won this one. */
     @Test
     void preVoteIsToldBehindTheVoteThatIsBeingWritten() {
         Rig rig = Rig.of(THREE, new Ballot(4, null), END);

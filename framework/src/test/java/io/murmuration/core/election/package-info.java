@@ -1,4 +1,4 @@
-/** Tests of the Election's core: a table per rule, then given, when, then over its effects, then seeded random runs. */
+/** Tests of the Election core: a table per rule, given-when-then tests of its effects, and seeded random runs. */
 @NullMarked
 package io.murmuration.core.election;
 

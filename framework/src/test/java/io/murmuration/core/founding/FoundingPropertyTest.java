@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random walks: messages are lost, doubled and late, processes die before and after a write, disks are lost. */
+/**
+ * Tests bootstrap with random message loss, duplication and delay, crashes before and after a write, and lost disks.
+ */
 class FoundingPropertyTest {
     private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");
 
@@ -121,7 +123,7 @@ class FoundingPropertyTest {
         }
     }
 
-    /** Groups that could elect a leader: a majority of those whom they name has joined and kept its disk. */
+    /** The groups that could elect a leader: a majority of their members have joined and kept their disks. */
     private Set<UUID> alive() {
         Map<UUID, Integer> joined = new TreeMap<>();
         for (Node node : nodes) {

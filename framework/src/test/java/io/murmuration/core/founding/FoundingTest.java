@@ -280,7 +280,7 @@ class FoundingTest {
         assertThat(n2.on("n1", new Invited(GROUP, ALL, wiped))).containsExactly(new Persist(new Founded(GROUP, ALL)));
     }
 
-    /** A snapshot, and all members of later, may lie behind: what is written is never anything but index 0. */
+    /** A snapshot with a later configuration may exist, but bootstrap only ever writes the initial members. */
     @Test
     void membersOfLaterAreNeverWrittenAsThoseOfTheFounding() {
         Members later = new Members(ALL.voters(), List.of(), List.of(N4));
@@ -326,7 +326,7 @@ class FoundingTest {
         assertThat(n1.met(N2, new Knows(new UUID(8, 8), ALL, ALL))).isEmpty();
     }
 
-    /** Members have changed, and all founders are gone or wiped: who was added later knows the group. */
+    /** The configuration has changed and all initial members are gone or wiped, but a later member knows the group. */
     @Test
     void foundsNoSecondGroupWhileANodeThatIsKnownKnowsTheFirst() {
         Founding n1 = new Founding("n1", List.of("n1"), true, N1.incarnation(), N1.incarnation(), GROUP);

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The Log of l, whose disk is quick and whose clock the test moves. The other nodes answer when the test says so. */
+/** The Log of node l, with an instant disk and a manual clock. The test controls when the other nodes reply. */
 final class ChangeRig {
     static final Peer L = Logs.peer("l");
     static final long T = Logs.T.toNanos();
@@ -80,10 +80,7 @@ final class ChangeRig {
         }
     }
 
-    /**
-     * An order that is still wanted when the leader asks; returns what it was answered, the latest if there is more
-     * than one answer.
-     */
+    /** Submits an admin request, confirms it when the leader asks, and returns the latest reply. */
     Ruling orders(Order order) {
         return repeats(++orders, order);
     }
@@ -109,7 +106,7 @@ final class ChangeRig {
         perform(log.members().met(peer, moment()));
     }
 
-    /** These hold the whole log now. */
+    /** These nodes acknowledge the whole log. */
     void acks(String... nodes) {
         for (String node : nodes) {
             ack(Logs.peer(node));
@@ -128,7 +125,7 @@ final class ChangeRig {
         passes(time, () -> {});
     }
 
-    /** And each T / 4 something else happens. */
+    /** Also runs an action every T / 4. */
     void passes(Duration time, Runnable meanwhile) {
         long end = now + time.toNanos();
         long nextAt = now;
@@ -142,14 +139,14 @@ final class ChangeRig {
         }
     }
 
-    /** To whom anything was sent since the effects were last cleared. */
+    /** The recipients of all messages since the effects were last cleared. */
     Set<String> spokenTo() {
         Set<String> nodes = new TreeSet<>();
         Logs.all(effects, Effect.Send.class).forEach(send -> nodes.add(send.node()));
         return nodes;
     }
 
-    /** What each entry about members has set, in order, whatever was ordered. */
+    /** The configuration of each membership entry, in log order. */
     List<Members> history() {
         List<Members> history = new ArrayList<>();
         for (long index = 1; index <= log.last().index(); index++) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CommitRuleTest {
     @ParameterizedTest(name = "commit {0}, leader says {1}, verified {2}: {3}")
     @CsvSource({
-        "0, 5, 3, 3", // what lies behind the verified end may differ
+        "0, 5, 3, 3", // entries after the verified end may differ
         "0, 3, 5, 3",
         "4, 5, 3, 4", // never falls
         "4, 2, 9, 4",
@@ -53,7 +53,7 @@ class CommitRuleTest {
                 .isZero();
     }
 
-    /** Against the dumb alternative: try every index. */
+    /** Compares with a brute-force search of every index. */
     @Test
     void agreesWithCountingEachIndex() {
         long seed = Long.getLong("murmuration.seed", System.nanoTime());

@@ -66,7 +66,7 @@ class ConflictHintTest {
     }
 
     /**
-     * Two logs that one past of many leaders can leave, however long: the search ends where they part, in few messages.
+     * For any two logs that a history of many leaders can produce, the search finds where they diverge in few messages.
      */
     @Test
     void findsTheEndOfTheCommonPrefixInMessagesBoundedByTerms() {
@@ -104,7 +104,7 @@ class ConflictHintTest {
         long term = log.isEmpty() ? 0 : log.get(log.size() - 1).term();
         for (int run = random.nextInt(runs + 1); run > 0; run--) {
             term += 1 + random.nextInt(3);
-            // Terms of different parity belong to different leaders; 0 stands for the common past.
+            // Terms of different parity belong to different leaders; 0 stands for the common prefix.
             while (parity != 0 && term % 2 != parity % 2) {
                 term++;
             }

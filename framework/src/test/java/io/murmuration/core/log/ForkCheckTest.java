@@ -22,7 +22,7 @@ import io.murmuration.core.model.SnapshotRpc;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A follower finds that a leader's history is not its own before it accepts anything. */
+/** A follower detects that a leader's history differs from its own before it accepts anything. */
 class ForkCheckTest {
 
     private static final Epoch FIRST = new Epoch(1, 11, EntryId.NONE);

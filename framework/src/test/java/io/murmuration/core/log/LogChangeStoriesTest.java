@@ -21,9 +21,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/**
- * Changes of members (§6) in which something comes in between: another leader, an older life, a follower that falls.
- */
+/** Tests membership changes (§6) that are interrupted by a new leader, an earlier incarnation or a failing follower. */
 class LogChangeStoriesTest {
     private static final Members THREE = members("a", "b", "l");
     private static final Peer WIPED = new Peer("b", new UUID(9, 9));
@@ -32,7 +30,7 @@ class LogChangeStoriesTest {
         return new Members(THREE.voters(), List.of(), List.of(learner));
     }
 
-    /** An earlier leader has let it in by itself, so that nobody repeats an order. */
+    /** An earlier leader added it automatically, so no client repeats the request. */
     @Test
     void aReplacementThatNobodyOrderedGoesOnUnderTheNextLeader() {
         LogSettings automatic = new LogSettings(Logs.T, 64 << 20, 1 << 20, true);
@@ -70,7 +68,7 @@ class LogChangeStoriesTest {
         assertThat(rig.inForce()).isEqualTo(learning(WIPED));
     }
 
-    /** Two newcomers must be ready at one time: joint members wait for both. */
+    /** Two new members must be caught up at the same time, because the joint configuration waits for both. */
     @Test
     void whoHasFallenBehindIsNoLongerCaughtUp() {
         ChangeRig rig = ChangeRig.leading(members("l"));
@@ -91,7 +89,7 @@ class LogChangeStoriesTest {
         assertThat(rig.inForce().voters()).containsExactly(peer("c"), peer("d"));
     }
 
-    /** The order to replace it came while it was alive, and it leads: its name leads to itself. */
+    /** The request to replace it arrived while it was alive and leading, so its name resolves to itself. */
     @Test
     void aLeaderNeverSpeaksToItsOwnName() {
         Peer other = new Peer("l", new UUID(8, 8));
@@ -103,7 +101,7 @@ class LogChangeStoriesTest {
         assertThat(rig.spokenTo()).containsExactly("a", "b");
     }
 
-    /** "Overloaded" must not last because of somebody who was removed for being slow. */
+    /** "Overloaded" must not persist because of a member that was removed for being slow. */
     @Test
     void whoIsRemovedPinsNothing() {
         ChangeRig rig = ChangeRig.leading(new LogSettings(Logs.T, 64 << 20, 0, false), THREE);
@@ -121,7 +119,7 @@ class LogChangeStoriesTest {
         assertThat(rig.log.base().index()).isEqualTo(last);
     }
 
-    /** Who was removed earlier knows only of those who were removed later: each shows the way to its own voters. */
+    /** A node removed early knows only nodes that were removed later, so each redirects to the voters that it knows. */
     @Test
     void whoBelongsNoMoreNamesOneVoterAfterTheOther() {
         ReplicatedLog removed = Logs.closed("x", members("a", "b"), List.of());
@@ -138,7 +136,7 @@ class LogChangeStoriesTest {
         assertThat(hint(voter, 1)).isEqualTo("nobody");
     }
 
-    /** That one may be gone, and nobody tells a node that was removed who leads now. */
+    /** That node may be gone, and a removed node is not told who leads now. */
     @Test
     void whoBelongsNoMoreDoesNotInsistOnItsLastLeader() {
         ReplicatedLog removed = Logs.closed("x", members("a", "b"), List.of());
@@ -154,7 +152,7 @@ class LogChangeStoriesTest {
         return leader == null ? "nobody" : leader;
     }
 
-    /** "Replace b" was ordered too early: its old disk is there again, and a dies. The group needs b then. */
+    /** "Replace b" was requested too early: its old disk returns and a dies, so the group needs b. */
     @Test
     void aVoterWhoseDiskComesBackCountsWhileItsSuccessorLearns() {
         ChangeRig rig = ChangeRig.leading(THREE);
@@ -180,7 +178,7 @@ class LogChangeStoriesTest {
         assertThat(settled.log.commit()).isEqualTo(settled.log.last().index());
     }
 
-    /** Messages to both lives go by one name, and reach whichever is there. */
+    /** Both incarnations share one name, so a message reaches whichever is running. */
     @Test
     void whatOneLifeIsToldIsNotAnsweredByTheOther() {
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, ChangeRig.left(learning(WIPED)));
@@ -229,7 +227,7 @@ class LogChangeStoriesTest {
         assertThat(rig.inForce()).isEqualTo(members("c", "d", "l"));
     }
 
-    /** Nobody was asked for anything, and Election would have heard if one was not there. */
+    /** A quiescent group sends no requests, and Election would have been notified of a node that is down. */
     @Test
     void whoDozesCountsAsThere() {
         ChangeRig rig = ChangeRig.leading(members("a", "b", "l"));

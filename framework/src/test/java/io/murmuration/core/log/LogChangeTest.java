@@ -97,7 +97,7 @@ class LogChangeTest {
         assertThat(rig.rulings().get(rig.rulings().size() - 1)).isEqualTo(new Settled(members("l")));
     }
 
-    /** The bug of 2015: a leader must commit in its own term before it appends a change. */
+    /** The Raft membership bug of 2015: a leader must commit in its own term before it appends a change. */
     @Test
     void changesNothingBeforeAnEntryOfItsOwnTermIsCommitted() {
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, List.of());
@@ -175,7 +175,7 @@ class LogChangeTest {
         assertThat(rig.rulings()).endsWith(new Settled(rig.inForce()), new Settled(rig.inForce()));
     }
 
-    /** It was on its way when its order was settled; meanwhile another operator has undone that. */
+    /** The copy was in flight when the request completed, and another operator has since reverted the change. */
     @Test
     void aLateRepeatOfASettledOrderStartsNothing() {
         ChangeRig rig = ChangeRig.leading(THREE);
@@ -215,7 +215,7 @@ class LogChangeTest {
         assertThat(rig.history()).isEmpty();
     }
 
-    /** It was started with nobody else in {@code murmuration.members}, and has founded a group alone. */
+    /** It started as the only node in {@code murmuration.members} and bootstrapped its own group. */
     @Test
     void saysOfWhoHasAnotherGroupThatItHas() {
         ChangeRig rig = ChangeRig.leading(THREE);
@@ -419,7 +419,7 @@ class LogChangeTest {
                         underway -> assertThat(underway.how()).startsWith("Another change must finish first"));
     }
 
-    /** The bug of 2015 again: that the joint members are committed is no reason to go on before the own no-op is. */
+    /** The bug of 2015 again: even with the joint configuration committed, a leader must first commit its own no-op. */
     @Test
     void aNewLeaderThatKnowsTheJointMembersToBeCommittedWaitsForItsNoOpAllTheSame() {
         Members joint = with(members("a", "l", "z"), THREE.voters());
@@ -489,7 +489,7 @@ class LogChangeTest {
                         Declined.class, declined -> assertThat(declined.why()).contains("c#", "has not answered for"));
     }
 
-    /** All hold the log and know what is committed. */
+    /** Makes the group quiescent: all members hold the log and know the commit index. */
     private static void dozes(ChangeRig rig) {
         rig.acks("a", "b", "c");
         rig.passes(Logs.T, () -> rig.acks("a", "b", "c"));
@@ -594,7 +594,7 @@ class LogChangeTest {
         assertThat(rig.spokenTo()).containsExactly("a");
     }
 
-    /** A restart forgets the commit index, and the members at the base need not have named who was removed. */
+    /** A restart loses the commit index, and the configuration at the base may not include the removed node. */
     @Test
     void aNewLeaderFeedsWhoWasRemovedLastWhoeverFoundedTheGroup() {
         Members joint = new Members(members("a", "l").voters(), THREE.voters(), List.of());

@@ -49,7 +49,7 @@ class LogFollowerTest {
         assertThat(written).containsExactly(new Effect.Send("l", new Matched(2, 5, 3)));
     }
 
-    /** A rolling restart waits for this node until then. */
+    /** A rolling restart waits for this node to catch up. */
     @Test
     void whoWasStartedSaysSoUntilItHasAppliedWhatWasCommittedMeanwhile() {
         ReplicatedLog log = Logs.follower(3, entries(1, 1, 1));
@@ -232,13 +232,13 @@ class LogFollowerTest {
         long third = write(back);
         assertThat(sent(back, "l", Matched.class)).isEmpty();
 
-        // 6 The first write is answered: nothing that is in the log now is durable by it.
+        // 6 The first write completes, which makes nothing in the current log durable.
         List<Effect> afterFirst = log.written(first, 0);
         assertThat(log.durable()).isEqualTo(1);
-        // 7 So is the second.
+        // 7 The same holds for the second.
         List<Effect> afterSecond = log.written(second, 0);
         assertThat(log.durable()).isEqualTo(1);
-        // 8 Only the third makes it so,
+        // 8 Only the third makes the entry durable,
         List<Effect> afterThird = log.written(third, 0);
 
         // 9 and only then is it acknowledged.
@@ -308,7 +308,7 @@ class LogFollowerTest {
         return one(effects, Effect.Write.class).sequence();
     }
 
-    /** protocol: who was removed may still stand, until it knows that its removal is committed. */
+    /** A removed node may still campaign until it knows that its removal is committed. */
     @Test
     void mayStandUntilItsRemovalIsCommittedAndAgainWhenItIsRolledBack() {
         Entry removal = new Entry(id(2, 1), 0, new Payload.MembersSet(members("l", "x")));
@@ -331,7 +331,7 @@ class LogFollowerTest {
         assertThat(rolledBack.members().whyOutside()).isNull();
     }
 
-    /** A restart forgets the commit index, and the members at the base need not have named this node. */
+    /** A restart loses the commit index, and the configuration at the base may not include this node. */
     @Test
     void mayStandBehindARestartWhoeverFoundedTheGroup() {
         Entry added = new Entry(id(1, 1), 0, new Payload.MembersSet(members("f", "l", "x")));

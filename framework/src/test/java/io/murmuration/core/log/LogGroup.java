@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Several Logs, a network that delivers only what it is told to, disks that keep only what was synced, and an oracle in
- * place of Election. What must hold is checked after every step (figure 3).
+ * Several Logs with a manually driven network, disks that keep only fsynced writes, and an oracle in place of Election.
+ * Checks the safety properties of figure 3 after every step.
  */
 public final class LogGroup {
     /** What is in flight. */
@@ -31,7 +31,7 @@ public final class LogGroup {
 
     /** The committed log, as the first node that committed an index knew it. */
     public final List<Entry> committed = new ArrayList<>();
-    /** Serials that a Gateway was told are surely not applied. */
+    /** The sequence numbers that a Gateway was told were definitely not applied. */
     public final Set<Long> surelyRefused = new LinkedHashSet<>();
     /** What is in flight. */
     public final List<Packet> network = new ArrayList<>();
@@ -54,7 +54,7 @@ public final class LogGroup {
         public final ArrayDeque<Effect.Write> unsynced = new ArrayDeque<>();
         public List<Entry> disk = new ArrayList<>();
         public ReplicatedLog log;
-        /** The ballot's term, durable. */
+        /** The durable term. */
         public long term;
 
         public long termSeen;
@@ -84,7 +84,7 @@ public final class LogGroup {
             return opened;
         }
 
-        /** Loses what was not synced, forgets everything else but the disk and the ballot, and starts closed. */
+        /** Loses all state except the fsynced log, term and vote, and restarts with the Log closed. */
         public void crash() {
             unsynced.clear();
             log = open();

@@ -29,7 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The leader l of a group of three, with a and b, hands over: thesis 3.10. */
+/** Tests leadership transfer (thesis 3.10) in a group with leader l and followers a and b. */
 class LogHandOverTest {
     private static final Moment START = new Moment(0, 1_000);
     private static final long T = Logs.T.toNanos();
@@ -96,7 +96,7 @@ class LogHandOverTest {
         assertThat(ruling(after)).isEqualTo(new Ruling.Settled(Logs.members("a", "b", "l")));
     }
 
-    /** Who is cut off commits nothing, and somebody else may lead by now. */
+    /** A partitioned leader commits nothing, and another node may lead by now. */
     @Test
     void leaderThatIsCutOffDoesNotSayThatItLeads() {
         committed();
@@ -404,7 +404,7 @@ class LogHandOverTest {
         assertThat(ruling(effects)).isInstanceOf(Ruling.Declined.class);
     }
 
-    /** What it lacks may lie in front of the log by now, although it is still fed (found by seed 679). */
+    /** The entries that it lacks may have been compacted while it is still being replicated to (found by seed 679). */
     @Test
     void whoNeedsWhatTheLogNoLongerHoldsIsNotWaitedFor() {
         committed();

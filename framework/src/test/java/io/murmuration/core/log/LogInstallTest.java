@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How a snapshot of another node takes the place of what the log lacks (§7). */
+/** Tests the installation of another node's snapshot in place of missing entries (§7). */
 class LogInstallTest {
     private static final Object IMAGE = "a state";
 

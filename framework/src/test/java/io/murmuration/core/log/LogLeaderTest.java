@@ -293,7 +293,7 @@ class LogLeaderTest {
         assertThat(log.last()).isEqualTo(id(2, 1));
     }
 
-    /** While nodes are upgraded one by one: what most of them cannot fold would stop the group. */
+    /** During a rolling upgrade, a command that most members cannot fold would stop the group. */
     @Test
     void takesNoCommandOfATypeThatMostMembersDoNotKnow() {
         LogSettings upgraded = new LogSettings(Logs.T, 64 << 20, 0, false, command -> true, Set.of("Old", "New"));
@@ -358,7 +358,7 @@ class LogLeaderTest {
                         notLeader(1, null, false, 1L), notLeader(2, null, false, 2L, 3L), notLeader(3, null, true, 4L));
     }
 
-    /** Truncated is not gone; only another committed entry in its place is. */
+    /** A truncated entry may still commit. It is lost only when another entry is committed at its index. */
     @Test
     void saysSurelyNotOnlyWhenAnotherEntryIsCommittedAtThatIndex() {
         ReplicatedLog log = leader(3, List.of(), first);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What a log gives back where the memory of its node is scarce. */
+/** Tests which entries a log releases when its node is short of memory. */
 class LogMemoryPolicyTest {
     private static final long SIZE = Logs.entry(1, 1).size();
     private static final long T = Logs.T.toNanos();
@@ -56,7 +56,7 @@ class LogMemoryPolicyTest {
         assertThat(log.bytes()).isEqualTo(ENTRIES * SIZE);
     }
 
-    /** Others may fill the node's memory for long: who keeps to its share is not to be refused for ever. */
+    /** Other groups may fill the node's memory for long, and a group within its share must not be rejected forever. */
     @Test
     void givesBackBeforeALeaderWouldRefuse() {
         log.compact(held(ENTRIES), 0);

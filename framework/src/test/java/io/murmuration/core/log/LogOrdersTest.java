@@ -19,7 +19,7 @@ import io.murmuration.core.model.Ticket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** An order takes effect once, and is settled only by who leads: the leader l, its copies and its successors. */
+/** An admin request takes effect once and only the current leader decides it, despite duplicates and leader changes. */
 class LogOrdersTest {
     private static final Members THREE = members("a", "b", "l");
     private static final RemoveMembers REMOVE_B = new RemoveMembers(List.of("b"));
@@ -29,7 +29,7 @@ class LogOrdersTest {
         return new Control(Logs.LIFE, id, REMOVE_B, 1_000, ticket);
     }
 
-    /** "Remove b" was settled by an earlier leader, "add b" by another one: then a copy of the first one arrives. */
+    /** One earlier leader completed "remove b" and another "add b". Then a copy of the first request arrives. */
     @Test
     void aCopyThatNobodyWaitsForBeginsNothing() {
         ChangeRig rig = ChangeRig.leading(THREE);
@@ -74,7 +74,7 @@ class LogOrdersTest {
         assertThat(last.orders()).containsExactly(SEVENTH);
     }
 
-    /** Its answer was lost with its leader, and somebody else has ordered the contrary since. */
+    /** Its reply was lost with its leader, and another client has since requested the opposite. */
     @Test
     void whatAnEarlierLeaderHasSettledIsNotDoneAgain() {
         Members undone = THREE.noting(List.of(SEVENTH, new OrderId(Logs.LIFE, 8)));
@@ -88,7 +88,7 @@ class LogOrdersTest {
         assertThat(rig.history()).hasSize(1);
     }
 
-    /** Node a led and has committed that it was given the order; leadership was moved on since. */
+    /** Node a led and committed a record of the transfer request. Leadership has moved again since. */
     @Test
     void aHandOverThatAnEarlierLeaderHasSettledIsNotDoneAgain() {
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, ChangeRig.left(THREE.noting(List.of(SEVENTH))));
@@ -146,7 +146,7 @@ class LogOrdersTest {
         assertThat(log.members().inForce().orders()).isEmpty();
     }
 
-    /** Who is cut off knows only what was so once. */
+    /** A partitioned leader's knowledge may be stale. */
     @Test
     void aLeaderThatCommitsNothingSettlesNothing() {
         ChangeRig rig = ChangeRig.leading(THREE);

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random walks of a group with loss, delay, doubling, reordering, crashes and elections; {@link LogGroup} checks each
- * step.
+ * Random walks of a group with loss, delay, duplication, reordering, crashes and elections; {@link LogGroup} checks
+ * each step.
  */
 class LogRandomWalkTest {
     private static final int WALKS = Integer.getInteger("murmuration.walks", 60);
@@ -102,7 +102,7 @@ class LogRandomWalkTest {
             if (group.network.isEmpty()) {
                 return;
             }
-            // Mostly in order, as Pekko delivers, sometimes not; sometimes lost or doubled.
+            // Mostly in order, as Pekko delivers, sometimes not; sometimes lost or duplicated.
             int at = random.nextInt(4) > 0 ? 0 : random.nextInt(group.network.size());
             Packet packet = random.nextInt(20) == 0 ? group.network.get(at) : group.network.remove(at);
             if (random.nextInt(20) != 0) {

@@ -23,14 +23,14 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** How the leader l feeds its followers a and b. */
+/** Tests how the leader l replicates to its followers a and b. */
 class LogReplicationTest {
     private static final long T = Logs.T.toNanos();
     private static final Moment START = new Moment(0, 1_000);
 
     private final List<Effect> first = new ArrayList<>();
 
-    /** Eight large entries behind nothing, each a message of its own. */
+    /** Large entries from index 1 on, each of which needs its own message. */
     private static List<Entry> large(int count) {
         List<Entry> entries = new ArrayList<>();
         for (int index = 1; index <= count; index++) {
@@ -216,7 +216,7 @@ class LogReplicationTest {
         assertThat(log.matched()).containsEntry("a", 0L);
     }
 
-    /** The conflict of a lost pipeline is no damage, although its hint points below what matched. */
+    /** A conflict after lost pipelined messages is not data loss, although its hint is below the match index. */
     @Test
     void aConflictBehindWhatMatchedIsNoDamage() {
         ReplicatedLog log = leader(3, entries(1, 1, 1, 2, 2), first);
@@ -325,7 +325,7 @@ class LogReplicationTest {
         assertThat(log.wake(due)).isEmpty();
     }
 
-    /** The answer to an earlier message says nothing of the news behind it. */
+    /** A reply to an earlier message does not acknowledge the commit index sent after it. */
     @Test
     void newsLostBehindAnAnsweredBatchIsToldAgain() {
         ReplicatedLog log = leader(3, List.of(), first);

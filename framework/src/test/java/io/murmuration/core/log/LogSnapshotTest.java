@@ -31,7 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Log compaction (§7): what is dropped, when, and how a follower that needs what was dropped is brought up. */
+/** Tests log compaction (§7): which entries are dropped, when, and how a follower that needs them catches up. */
 class LogSnapshotTest {
     private static final long T = Logs.T.toNanos();
     // ---- dropping
@@ -419,7 +419,7 @@ class LogSnapshotTest {
         assertThat(log.commit()).isEqualTo(6);
     }
 
-    /** A follower denies what it was probed with: first at the end, then at the base. */
+    /** A follower rejects the probes: first at the end of the log, then at the base. */
     private static List<Effect> mismatch(ReplicatedLog log, String node, EntryId hint, long now) {
         List<Effect> next = log.receive(peer(node), new Mismatched(2, 1, hint), now);
         List<AppendEntries> probes = sent(next, AppendEntries.class);

@@ -130,7 +130,7 @@ class LogTailTest {
         }
     }
 
-    /** Against the dumb alternative: a list. */
+    /** Compares with a plain list. */
     @Test
     void agreesWithAList() {
         long seed = Long.getLong("murmuration.seed", System.nanoTime());

@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.stream.LongStream;
 
 /**
- * How many entries a second the core alone carries: a leader and one follower in one thread, with a disk and a network
- * that take no time. Run its main; it is a figure for comparing, not a test.
+ * Measures the entries per second of the core alone: a leader and one follower in one thread, with an instant disk and
+ * network. This is a benchmark for comparisons, not a test; run its main method.
  */
 public final class LogThroughput {
     private static final int PROPOSAL = 64;
@@ -22,7 +22,7 @@ public final class LogThroughput {
 
     private LogThroughput() {}
 
-    /** Prints entries a second, several times over, the first ones while the compiler still warms up. */
+    /** Prints entries per second several times. The first results include JIT warm-up. */
     public static void main(String[] args) {
         for (int round = 0; round < 10; round++) {
             int entries = 300_000;

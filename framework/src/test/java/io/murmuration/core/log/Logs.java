@@ -26,12 +26,12 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What tests of the Log are made of. */
+/** Shared fixtures for the tests of Log. */
 public final class Logs {
     /** T of the tests. */
     public static final Duration T = Duration.ofMillis(500);
 
-    /** The life of the tests' Gateway. */
+    /** The instance id of the tests' Gateway. */
     public static final UUID LIFE = new UUID(7, 7);
 
     /** The tests' Gateway. */
@@ -130,13 +130,13 @@ public final class Logs {
         return new ClientRpc.Propose(LIFE, batch, 1, 1, proposals);
     }
 
-    /** An order that is still wanted when the leader asks: what it says to the second copy. */
+    /** Submits an admin request, confirms it when the leader asks, and returns the response to the second copy. */
     public static List<Effect> ordered(ReplicatedLog log, long id, Order order, Moment at) {
         List<Effect> first = log.control(GATEWAY, new Control(LIFE, id, order, 10_000, null), at);
         return log.control(GATEWAY, new Control(LIFE, id, order, 10_000, ticket(first)), at);
     }
 
-    /** What the leader has given for an order, or null. */
+    /** The ticket that the leader issued for an admin request, or null. */
     public static @Nullable Ticket ticket(List<Effect> effects) {
         return answers(effects).stream()
                 .filter(answer -> answer instanceof Ruled ruled && ruled.ruling() instanceof StillWanted)
@@ -169,7 +169,7 @@ public final class Logs {
         return appends.get(0);
     }
 
-    /** What Gateways were told. */
+    /** The replies sent to Gateways. */
     public static List<ClientRpc> answers(List<Effect> effects) {
         return all(effects, Effect.Answer.class).stream()
                 .map(Effect.Answer::message)

@@ -119,7 +119,7 @@ final class ProposalRetryTest {
         return new Refused(LIFE, batch, List.of(serials), Refusal.OVERLOADED, "l", true);
     }
 
-    /** Commits all that waits, and returns the serials of the commands in the log. */
+    /** Commits all that waits, and returns the sequence numbers of the commands in the log. */
     private List<Long> commitAll() {
         log.flush(0);
         while (log.commit() < log.last().index()) {

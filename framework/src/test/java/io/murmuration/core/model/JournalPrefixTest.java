@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Which records of a journal may go, and that a replay of those that are left says the same. */
+/** Tests which journal records may be deleted, and that replaying the rest gives the same result. */
 class JournalPrefixTest {
     private static final int RUNS = Integer.getInteger("murmuration.seeds", 400);
     private static final UUID GROUP = new UUID(1, 1);
@@ -83,7 +83,7 @@ class JournalPrefixTest {
         }
     }
 
-    /** A journal from which whatever may go goes, now or later, and one from which nothing does. */
+    /** Two journals: one deletes every deletable record, immediately or later, and the other deletes none. */
     private static final class Journal {
         private final Random random;
         private final List<StoreRecord> whole = new ArrayList<>();
@@ -163,7 +163,7 @@ class JournalPrefixTest {
             deletable = Math.max(deletable, prefix.next(whole.size(), record));
         }
 
-        /** Deletion is lazy: any part of what may go is still there. */
+        /** Deletion is lazy, so any part of the deletable records may remain. */
         private void compare() {
             int deleted = random.nextInt((int) deletable + 1);
             Recovered expected = new Recovered(SELF.incarnation(), GROUP, ballot, base, MEMBERS, log);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class MembersTest {
     private static final Peer A = new Peer("a", new UUID(0, 1));
     private static final Peer B = new Peer("b", new UUID(0, 2));
-    /** A lower incarnation than the old one: age is not in its number. */
+    /** Its incarnation is lower than the old one, because incarnations are not ordered by age. */
     private static final Peer NEW_B = new Peer("b", new UUID(0, 1));
 
     @Test

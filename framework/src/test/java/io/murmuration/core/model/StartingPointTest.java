@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** From where a replica goes on, given its journal and its newest snapshot. */
+/** Tests where a replica resumes, given its journal and its newest snapshot. */
 class StartingPointTest {
     private static final UUID GROUP = new UUID(1, 1);
     private static final Peer SELF = new Peer("n1", new UUID(2, 2));
@@ -23,7 +23,7 @@ class StartingPointTest {
         return new EntryId(index, term);
     }
 
-    /** A journal whose log rests on a base and goes on with entries of term 2. */
+    /** A journal whose log has a base followed by entries of term 2. */
     private static Recovered journal(EntryId base, int entries) {
         List<Entry> log = LongStream.rangeClosed(base.index() + 1, base.index() + entries)
                 .mapToObj(index -> new Entry(at(index, 2), 0, new Payload.NoOp()))

@@ -118,7 +118,7 @@ class SnapshotSenderTest {
         assertThat(core.loaded(NEW.id(), SIX, now)).containsExactly(head(N3, NEW));
     }
 
-    /** Who waits for a newer one need not ask again: it asks ever more rarely. */
+    /** A node that waits for a newer snapshot need not ask again, which matters because its retries back off. */
     @Test
     void answersWhoWaitsAsSoonAsTheOneOnTheWayIsSilentForTooLong() {
         pull(N2, OLD, 0);
@@ -136,7 +136,7 @@ class SnapshotSenderTest {
         assertThat(core.loaded(NEW.id(), SIX, now)).containsExactly(head(N3, NEW));
     }
 
-    /** A copy of what one asked that has it all since comes late (found by seed 431). */
+    /** A delayed request arrives from a node that has since received the whole snapshot (found by seed 431). */
     @Test
     void nobodyWaitsForOneThatHasItAllBecauseOfALateMessage() {
         pull(N2, OLD, 0);
@@ -205,7 +205,7 @@ class SnapshotSenderTest {
         assertThat(small.receive(N2, new SnapshotPull(OLD.id(), 4), now)).contains(tail(N2, OLD));
     }
 
-    /** It may have lost what it had, and is then as good as any other that pulls, once it is seen to get on. */
+    /** It may have lost its download, and is treated like any other receiver once it makes progress. */
     @Test
     void whoStartsOverAndGetsOnIsSentItToTheEnd() {
         small.receive(N2, new SnapshotPull(OLD.id(), 0), now);
@@ -236,7 +236,7 @@ class SnapshotSenderTest {
                 .containsExactly(gone(N3, NEW), pulled(N2, OLD));
     }
 
-    /** It was restarted in the middle of its pull, and is offered the newer one (found by seed 9254). */
+    /** It restarted during its download and is offered the newer snapshot (found by seed 9254). */
     @Test
     void whoAsksForANewerOneDoesNotWaitForItself() {
         pull(N2, OLD, 0);

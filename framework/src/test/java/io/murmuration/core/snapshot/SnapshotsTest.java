@@ -50,7 +50,7 @@ class SnapshotsTest {
         return new Effect.Send(held.id().holder().node(), new SnapshotPull(held.id(), offset));
     }
 
-    /** What a puller of the whole is sent, one chunk after the other. */
+    /** Delivers a whole snapshot, chunk by chunk. */
     private List<Effect> feed(Held held, Blocks bytes) {
         List<Effect> effects = List.of();
         for (long from = 0; from < bytes.size(); from += 4) {
@@ -487,7 +487,7 @@ class SnapshotsTest {
         assertThat(core.wake(now)).containsExactly(new Effect.Send("n3", new SnapshotWanted(5)));
     }
 
-    /** A new version that cannot read the state is the usual reason: an older copy would lose what came since. */
+    /** The usual cause is a new version that cannot read the state, and an older copy would lose later commands. */
     @Test
     void whoHasNobodyToAskIsNotToldToFallBackToACopyAtOnce() {
         List<Effect> alone = core.seed(7, List.of(), now);

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random walks of three nodes that take snapshots and pull each other's, with loss, doubling, reordering and crashes.
- * After each step: what is installed is exactly what was taken at its index, the newest durable snapshot is never
- * deleted, and nobody holds more than it may.
+ * Random runs of three nodes that take and download snapshots, with loss, duplication, reordering and crashes. After
+ * each step, an installed snapshot equals the one taken at its index, the newest durable snapshot still exists, and no
+ * node holds more than its limit.
  */
 class SnapshotsWalkTest {
     private static final int WALKS = Integer.getInteger("murmuration.walks", 150);
@@ -55,7 +55,7 @@ class SnapshotsWalkTest {
         assertThat(resumed / WALKS).as("bytes asked for again a walk").isGreaterThan(5);
     }
 
-    /** What every node's snapshot at an index says; its length differs from index to index, and its bytes from node. */
+    /** The snapshot at an index. Its length varies by index and its bytes by node. */
     private static Blocks bytes(Peer taker, long index) {
         Random content = new Random(index * 31 + taker.node().hashCode());
         byte[] bytes = new byte[Long.BYTES + 100 + content.nextInt(900)];
@@ -199,7 +199,7 @@ class SnapshotsWalkTest {
                 }
             }
 
-            /** Of three at most one at a time, as where a majority is what counts. */
+            /** At most one of the three loses its state at a time, so that a majority remains. */
             void loseState() {
                 if (someoneIsPoor()) {
                     return;
@@ -284,7 +284,7 @@ class SnapshotsWalkTest {
                 });
             }
 
-            /** As Pekko: what has the number of a save that failed is deleted, also if it was there before. */
+            /** Like Pekko, deletes the snapshot with a failed save's sequence number, even if it existed before. */
             @Override
             public void save(Effect.Save effect) {
                 saving++;

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The definitions, word by word: every order of every choice of unknown operations, and every pair of operations. */
+/**
+ * Reference checkers that follow the definitions literally. They try every order of every subset of the unknown
+ * operations, and every pair of operations.
+ */
 final class BruteForce {
     private BruteForce() {}
 
@@ -45,7 +48,7 @@ final class BruteForce {
         return false;
     }
 
-    /** The witness's rules for a history in which all is known and no log is given. */
+    /** The witness checker's rules for a history without unknown outcomes or an applied log. */
     static <S> boolean isWitnessed(History history, Model<S> model) {
         List<Operation> all = history.operations().stream()
                 .filter(each -> each.status() == Status.OK)

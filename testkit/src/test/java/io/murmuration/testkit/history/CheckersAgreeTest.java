@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Seeded random histories: what is right is accepted, and on small ones the checkers agree with the definitions. */
+/** On seeded random histories, the checkers accept correct ones and agree with {@link BruteForce} on small ones. */
 class CheckersAgreeTest {
     private static final int SMALL_RUNS = 2_000;
     private static final int LARGE_RUNS = 20;
@@ -97,7 +97,7 @@ class CheckersAgreeTest {
         return violated;
     }
 
-    /** Of a perfect object, changed at up to six places. */
+    /** A correct object's history, mutated in up to six places. */
     private static History small(Random random, SequentialObject object, int unknownPercent, int changesMax) {
         Shape shape = new Shape(2 + random.nextInt(3), 3 + random.nextInt(5), 2, unknownPercent, 10);
         History history = Histories.linearizable(random, object, shape).history();
@@ -129,7 +129,7 @@ class CheckersAgreeTest {
         }
     }
 
-    /** Whatever the witness accepts together with a log, the search must accept, and what it left open it must name. */
+    /** The search must accept whatever the witness checker accepts with a log, and name what that left undecided. */
     @ParameterizedTest
     @EnumSource
     void searchAcceptsWhatTheWitnessAccepts(SequentialObject object) {

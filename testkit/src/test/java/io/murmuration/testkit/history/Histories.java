@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Makes histories: linearizable ones of a perfect object, and changes to them. */
+/** Generates linearizable histories of a correct object, and mutations of them. */
 final class Histories {
     private Histories() {}
 
@@ -26,7 +26,10 @@ final class Histories {
         }
     }
 
-    /** Clients ask one perfect object, and each operation takes effect at a random instant while it is open. */
+    /**
+     * Generates a history of a correct object, in which each operation takes effect at a random instant while in
+     * flight.
+     */
     static Run linearizable(Random random, SequentialObject object, Shape shape) {
         List<Draft> drafts = drafts(random, object, shape);
         drafts.sort(Comparator.comparingLong(Draft::point));

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each fault that a replicated system may have, as small as it can be: both checkers find it, and say which it is. */
+/** Both checkers detect and identify a minimal example of each fault that a replicated system may have. */
 class PlantedFaultsTest {
     private static final RegisterModel REGISTER = new RegisterModel();
     private static final CounterModel COUNTER = new CounterModel();

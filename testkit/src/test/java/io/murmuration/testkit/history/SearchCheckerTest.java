@@ -173,7 +173,7 @@ class SearchCheckerTest {
         assertThat(search.visits()).isEqualTo(301);
     }
 
-    /** Of 40 unknown additions of one, none is like no other: 41 sets and not 2^40. */
+    /** 40 unknown increments are interchangeable, so the search visits 41 sets and not 2^40. */
     @Test
     void triesUnknownOperationsThatAskTheSameInOneOrder() {
         List<Operation> operations = new ArrayList<>();
@@ -189,7 +189,7 @@ class SearchCheckerTest {
         assertThat(search.visits()).isEqualTo(40);
     }
 
-    /** None of these 40 can swap anything, so none of them is spent: no set is visited, and not 2^40. */
+    /** None of these 40 can swap anything, so the search uses none and visits no set instead of 2^40. */
     @Test
     void spendsNoUnknownOperationWhereItChangesNothing() {
         List<Operation> operations = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Objects that are changed in place and share no code with the models: what a perfect system would answer. */
+/** Mutable reference objects that share no code with the models and reply as a correct system would. */
 enum SequentialObject {
     REGISTER {
         @Override
@@ -161,7 +161,7 @@ enum SequentialObject {
 
     abstract @Nullable Object answer(Map<String, Long> values, Question question);
 
-    /** What might be answered by an object with a fault. */
+    /** A reply that a faulty object might give. */
     abstract @Nullable Object anyAnswer(Random random, String op);
 
     static Map<String, Long> nothing() {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The rules that need an applied log, or are about what is not known; the others are planted faults. */
+/** Tests the rules about the applied log and about unknown outcomes. {@link PlantedFaultsTest} covers the others. */
 class WitnessCheckerTest {
     private static final CounterModel COUNTER = new CounterModel();
 

@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * Measures how many operations per second the witness checker judges; run by hand with {@code -Xmx2g}. Arguments: how
- * many operations (default 1,000,000), and how often.
+ * Measures how many operations per second the witness checker verifies. Run it manually with {@code -Xmx2g}. The
+ * arguments are the number of operations (default 1,000,000) and the number of repetitions.
  */
 final class WitnessSpeed {
     private WitnessSpeed() {}

@@ -149,7 +149,7 @@ final class JvmClusterIT {
         good.close();
         bad.close();
 
-        // Its folder is there, but who would end a child of it?
+        // Its directory still exists, but nothing would stop a new child.
         assertThatThrownBy(bad.nodes().get(0)::begin).hasMessageContaining("The cluster is closed");
         assertThat(good.folder("log").getParent()).doesNotExist();
         assertThat(bad.folder("log")).exists();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SharedClassesIT {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ARCHIVE = "-XX:SharedArchiveFile=";
-    /** How the JVM names an archive as the source of a class. */
+    /** How the JVM names a CDS archive as the source of a class. */
     private static final String SHARED = "source: shared objects file";
 
     private final SharedClasses classes = new SharedClasses();

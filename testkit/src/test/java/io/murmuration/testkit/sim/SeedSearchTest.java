@@ -42,12 +42,12 @@ final class SeedSearchTest {
         SeedRunner run = new SeedRunner(
                 SimulatedCluster.of(Registers.machine()).withoutEncoding().groups(4), Registers::next, processors());
 
-        // At least 50, however few are asked for: what is looked for below is rare.
+        // Runs at least 50 seeds, because the events checked below are rare.
         SeedRunner.Sum sum = run.run(1, Math.max(50, SEEDS / 40));
 
         assertThat(run.violations()).isEmpty();
         assertThat(sum.total().groups()).isEqualTo(4 * sum.seeds());
-        // Not vacuous: groups fall asleep, and lose in their sleep whom they rely on.
+        // Not vacuous: groups become quiescent, and lose nodes that they rely on in that state.
         assertThat(sum.total().dozes()).isGreaterThan(5 * sum.seeds());
         assertThat(sum.total().silences()).isGreaterThan(sum.seeds() / 5);
     }
@@ -61,7 +61,7 @@ final class SeedSearchTest {
 
         assertThat(run.violations()).isEmpty();
         System.out.println(sum);
-        // Not vacuous: leaders change, calls are answered, and some callers are left in doubt.
+        // Not vacuous: leaders change, calls are answered, and some callers get an unknown outcome.
         assertThat(sum.total().leaders()).isGreaterThan(2 * seeds);
         assertThat(sum.total().answered()).isGreaterThan(50 * seeds);
         assertThat(sum.total().unknown()).isPositive();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command line, and that a seed gives the same trace in every process and on every JDK that is installed. */
+/** Tests the command line, and that a seed gives the same trace in every process and on every installed JDK. */
 final class SimulateTest {
     private static final long PATIENCE_SECONDS = 60;
 
@@ -68,7 +68,7 @@ final class SimulateTest {
         return file;
     }
 
-    /** This one twice, and its neighbours that are no older. */
+    /** This JDK twice, and the JDKs installed beside it that are no older. */
     private static List<Path> javas() throws IOException {
         Path home = Path.of(System.getProperty("java.home")).toRealPath();
         List<Path> javas = new ArrayList<>(List.of(home.resolve("bin/java"), home.resolve("bin/java")));

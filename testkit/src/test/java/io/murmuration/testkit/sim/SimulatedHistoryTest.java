@@ -24,7 +24,9 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What callers of simulated groups are told is linearizable: said by checkers that know nothing of the simulator. */
+/**
+ * Checks that the replies of simulated groups are linearizable, with checkers that are independent of the simulator.
+ */
 final class SimulatedHistoryTest {
     private static final int SEEDS = 60;
     private static final int KEYS = 2;
@@ -97,7 +99,7 @@ final class SimulatedHistoryTest {
                     .groups(seed % 4 == 0 ? 2 : 1)
                     .lasting(Duration.ofSeconds(4))
                     .calls(call -> {
-                        // Each group is an object of its own; the last one has no crowd.
+                        // Each group is a separate object, and the last one has few callers.
                         if (call.group().equals(seed % 4 == 0 ? "b" : "simulated")) {
                             recorded.add(call);
                         }
@@ -142,7 +144,7 @@ final class SimulatedHistoryTest {
                 .seed(3)
                 .calls(recorded::add)
                 .run(SimulatedHistoryTest::next);
-        // So few that the search comes to an end although no order fits.
+        // Few enough that the search terminates even if no order is valid.
         List<Operation> operations = new ArrayList<>(recorded.operations.subList(0, 40));
         int last = operations.size() - 1;
         while (!operations.get(last).op().equals("read")) {

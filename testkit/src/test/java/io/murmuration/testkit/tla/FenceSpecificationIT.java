@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * TLC on the specification of the split (docs/internals/verification.md): it holds within its bounds, each rule that is
- * left out is missed, and what a proof must not be blind to is reached. Numbers of states are exact: another number
- * means another model.
+ * Model-checks the fence specification with TLC (docs/internals/verification.md). The invariants hold within the
+ * bounds, omitting any rule violates one, and the interesting states are reachable. State counts are exact: a different
+ * count means that the model has changed.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slow")

@@ -9,18 +9,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The specification with bounds of its own: a configuration file as it lies beside the module, and what differs from
- * it. Immutable.
+ * A TLC configuration for the specification: one of the files beside the module, with overrides. Immutable.
  *
  * @param configuration the configuration's text
  */
 record Model(String configuration) {
-    /** Beside the module's other test sources; tests run in their module's folder. */
+    /** Beside the module's other test sources; tests run in their module's directory. */
     private static final Path SOURCES = Path.of(System.getProperty("basedir", ""), "src", "test", "tla");
 
     private static final String MODULE = "Fence.tla";
 
-    /** How long one run may take on a machine that does much else. */
+    /** The timeout of one run, with allowance for a busy machine. */
     private static final Duration PATIENCE = Duration.ofMinutes(8);
 
     /** The configuration in this file. */
@@ -48,7 +47,7 @@ record Model(String configuration) {
         return new Model(replaced("(?s)\nINVARIANTS\n.*", "\nINVARIANTS\n    " + invariant + "\n"));
     }
 
-    /** Checks it; TLC writes into the folder only. */
+    /** Runs TLC, which writes only to the given directory. */
     Tlc.Outcome check(Path folder) {
         try {
             Files.copy(SOURCES.resolve(MODULE), folder.resolve(MODULE));

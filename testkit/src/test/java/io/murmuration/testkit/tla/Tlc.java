@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import tlc2.TLC;
 
 /**
- * Runs TLC, the model checker of TLA+, in a JVM of its own: it keeps its state in static fields and may end its
- * process. Two workers, at most 768 MiB of heap.
+ * Runs TLC, the TLA+ model checker, in a separate JVM, because it keeps static state and may exit the process. Uses two
+ * workers and at most 768 MiB of heap.
  */
 final class Tlc {
     private static final Pattern DISTINCT =
@@ -31,7 +31,7 @@ final class Tlc {
      * @param held whether all reachable states were seen and all invariants held in them
      * @param violated the invariant that did not hold, if there was one
      * @param distinct the number of distinct states that were seen
-     * @param trace the states of the shortest way to the violation that was found
+     * @param trace the states of the shortest trace to the violation
      * @param output what TLC printed
      */
     record Outcome(boolean held, @Nullable String violated, long distinct, int trace, String output) {}
@@ -41,10 +41,10 @@ final class Tlc {
     /**
      * Checks a module.
      *
-     * @param folder where the module lies and TLC may write
+     * @param folder the directory that holds the module and in which TLC may write
      * @param module the module's name
      * @param configuration the name of its configuration
-     * @param within how long it may take
+     * @param within the timeout
      */
     static Outcome check(Path folder, String module, String configuration, Duration within) {
         Path out = folder.resolve(configuration + ".out");

@@ -90,7 +90,7 @@ final class SimulationTest {
                     .seed(seed)
                     .run(Registers::next);
 
-            // Not all: a crowd meets bounds, some callers are impatient, and nobody leads at first.
+            // Not all: many callers hit limits, some have short timeouts, and there is no leader at first.
             assertThat(report.failed() + report.unknown()).as("seed %d", seed).isLessThan(report.answered());
             assertThat(report.leaders()).as("seed %d", seed).isBetween(1L, 2L);
             assertThat(report.faults()).isZero();

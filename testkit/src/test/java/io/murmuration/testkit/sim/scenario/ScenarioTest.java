@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs each script in {@code src/test/resources/scenarios} and compares what it tells with what is recorded there. With
- * {@code -Dscenarios.rewrite=true} it is recorded again, and the diff must be reviewed.
+ * Runs each script in {@code src/test/resources/scenarios} and compares its transcript with the recorded one.
+ * {@code -Dscenarios.rewrite=true} records it again; review the diff.
  */
 final class ScenarioTest {
     private static final Path SCRIPTS =
@@ -186,7 +186,7 @@ final class ScenarioTest {
         }
     }
 
-    /** The lines that are only in one of them, with what is around them, by the longest common subsequence. */
+    /** A diff with context lines, based on the longest common subsequence. */
     private static String difference(List<String> before, List<String> after) {
         int[][] common = new int[before.size() + 1][after.size() + 1];
         for (int i = before.size() - 1; i >= 0; i--) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command line against real nodes: what people do by hand, and what happens when the launcher goes. */
+/** Tests the CLI against real nodes: manual operations, and the death of the launcher. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Tag("extended")
 class BankCliIT {
@@ -39,7 +39,7 @@ class BankCliIT {
     private final List<String> ports = ports();
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
-    /** Signal 2 in the masks of the kernel. */
+    /** The bit for signal 2 in the kernel's signal masks. */
     private static final long SIGINT = 1L << 1;
 
     private Process launcher;
@@ -141,7 +141,7 @@ class BankCliIT {
         assertThat(temporary).isEmptyDirectory();
     }
 
-    /** What a shell starts in the background ignores SIGINT, with all its children; SIGTERM takes the same way then. */
+    /** A shell's background jobs and their children ignore SIGINT. SIGTERM then exercises the same path. */
     private String interruption() throws Exception {
         Path status = Path.of("/proc", Long.toString(launcher.pid()), "status");
         if (!Files.exists(status)) {
@@ -194,7 +194,7 @@ class BankCliIT {
         }
     }
 
-    /** Three blocks of neighbours: node i listens on the first port and i - 1. */
+    /** Three blocks of consecutive ports. Node i listens on a block's first port plus i - 1. */
     private static List<String> ports() {
         List<String> options = new ArrayList<>();
         for (String option : List.of("--http-port", "--remoting-port", "--management-port")) {

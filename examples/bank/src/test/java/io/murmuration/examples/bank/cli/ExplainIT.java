@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a person reads who asks three nodes why: while all is well, while one is frozen, and when two are dead. */
+/** Tests the explanations of three nodes when all are healthy, when one is frozen and when two are dead. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("extended")
 class ExplainIT {

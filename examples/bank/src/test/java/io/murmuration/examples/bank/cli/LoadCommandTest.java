@@ -87,7 +87,7 @@ class LoadCommandTest {
                     .findFirst()
                     .orElseThrow();
             Instant then = Instant.now().minus(Duration.ofHours(25));
-            // A row was decided since, and half a line.
+            // Another row has been decided since, followed by half a line.
             Files.writeString(progress, "since " + then.toEpochMilli() + "\n7\n1", StandardOpenOption.APPEND);
         }
 

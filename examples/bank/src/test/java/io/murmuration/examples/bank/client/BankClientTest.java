@@ -86,7 +86,7 @@ class BankClientTest {
             script.add(503);
         }
 
-        // A try that a pause of this machine outlasts is unknown.
+        // An attempt that times out during a pause of this machine has an unknown outcome.
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(send(List.of(url(), closed()), Call.open("a"), Duration.ofMillis(500)))
                         .isInstanceOf(Reply.NotApplied.class));

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Five JVMs, real faults, and every answer compared with an independent model. All tests share the fleet and one file
- * of payments, where each goes on behind the last: what is compared is the bank's whole history up to then.
+ * Runs five JVMs with real faults and compares every reply with an independent model. All tests share the nodes and one
+ * payments file. Each continues where the previous one ended, and checks the bank's whole history so far.
  */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -77,7 +77,7 @@ class BankFaultsIT {
     @AfterAll
     void close() {
         client.close();
-        // An end in order takes seconds and is proven where Ctrl-C is.
+        // A graceful shutdown takes seconds, and the Ctrl-C test covers it.
         fleet.killAll();
         fleet.close();
     }
@@ -108,13 +108,13 @@ class BankFaultsIT {
         compare();
     }
 
-    /** A machine that pauses makes one gap longer, and not most of them. */
+    /** Uses the median, because a pause of the machine lengthens only one gap. */
     private static Duration median(List<Duration> gaps) {
         assertThat(gaps).hasSize(KILLS);
         return gaps.stream().sorted().toList().get(KILLS / 2);
     }
 
-    /** At least 500 decisions lie between two kills, or this does not return. */
+    /** Returns only after at least 500 decisions since the previous kill. */
     private Duration killAndStart(String node) throws InterruptedException {
         recorder.resetGap();
         fleet.kill(node);
@@ -125,14 +125,14 @@ class BankFaultsIT {
         fleet.start(node);
         fleet.awaitReady(node, FleetFixture.READY_WITHIN);
         pauseMillis = usual;
-        // Or the next kill would leave a bare majority.
+        // Otherwise the next kill would leave a bare majority.
         assertThat(Books.awaitApplied(fleet.node(node).url(), lastIndex(recorder.outcomes()), CAUGHT_UP_WITHIN))
                 .as(node)
                 .isTrue();
         return gap;
     }
 
-    /** Clients that take all of the machine would leave nothing to the JVMs, least of all to one that starts. */
+    /** Slows the clients, because at full speed they would starve the JVMs of CPU, especially one that is starting. */
     private void leaveTheMachineSomeTime() {
         if (pauseMillis > 0) {
             new CompletableFuture<Void>()
@@ -221,7 +221,7 @@ class BankFaultsIT {
         return PaymentFile.scan(path);
     }
 
-    /** Payments that are carried out from the first on that no load has taken yet. */
+    /** Runs payments, starting with the first that no earlier load has used. */
     private final class Load implements AutoCloseable {
         private final Loader loader;
         private final CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -239,7 +239,7 @@ class BankFaultsIT {
             });
         }
 
-        /** Returns when what was asked for is answered; fails if the load has. */
+        /** Waits for the outstanding replies, and fails if the load has failed. */
         void end() throws Exception {
             loader.stop();
             assertThat(done.get(2, TimeUnit.MINUTES)).isTrue();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scene of the lost disk, with three nodes, and what its callers are told. */
+/** Runs the lost-disk demo with three nodes and checks the errors that callers receive. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Tag("extended")
 class LostDiskIT {
@@ -89,14 +89,14 @@ class LostDiskIT {
                 .statusCode();
     }
 
-    /** A payment is carried out by the others; there is nothing to read. */
+    /** The other nodes apply a payment, but there is nothing to read. */
     private static void callersLearnWhy(NodeSpec lost) throws InterruptedException {
         try (BankClient one = new BankClient(List.of(lost.url()), Duration.ofSeconds(2))) {
             assertThat(one.send(Call.payment(null, "alice", 100, "k1"), WITHIN))
                     .isInstanceOfSatisfying(
                             Reply.Answered.class,
                             answer -> assertThat(answer.carriedOut()).isTrue());
-            // The last try tells why; one that begins right before the deadline is not answered.
+            // The last attempt gives the reason; one that starts just before the deadline gets no reply.
             await().atMost(WITHIN)
                     .untilAsserted(() -> assertThat(one.send(Call.get("/accounts/alice"), Duration.ofSeconds(1)))
                             .isInstanceOfSatisfying(

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of the interface, over a real socket, on a group of one in memory. */
+/** Tests the HTTP API over a real socket, against an in-memory group of one. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BankHttpTest {
     private final ObjectMapper mapper = new ObjectMapper();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the server says when something takes too long: the machine, the client, or its own end. */
+/** Tests the server's responses when the state machine, the client or the shutdown takes too long. */
 class BankServerTest {
     private final ObjectMapper mapper = new ObjectMapper();
     private final HttpClient client = HttpClient.newHttpClient();
@@ -59,7 +59,7 @@ class BankServerTest {
         assertThat(idleMillis).isGreaterThan(Query.TIMEOUT_MAX.toMillis());
     }
 
-    /** Pekko mostly cuts the connection at the deadline, and says this when it still can. */
+    /** Pekko usually closes the connection at the deadline, and sends this response if it still can. */
     @Test
     void whatIsUnderWayWhenTheNodeStopsIsNotCalledWithoutEffect() throws Exception {
         HttpResponse stopped = BankServer.settings(system).getTerminationDeadlineExceededResponse();

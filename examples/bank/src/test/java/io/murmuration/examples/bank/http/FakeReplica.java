@@ -26,7 +26,7 @@ import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** A group of one in memory: it folds with the real machine, and fails on demand. */
+/** An in-memory group of one that runs the real state machine and fails on demand. */
 final class FakeReplica implements Replica<Ledger> {
     private final StateMachine<Ledger> machine = Ledger.machine();
     private Ledger ledger = machine.initial();

@@ -20,7 +20,7 @@ import java.util.Random;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** Random commands, many of them repeated: what holds of every bank holds after each of them. */
+/** Checks the bank's invariants after each of many random commands, including duplicates. */
 class LedgerPropertyTest {
     private static final int SEEDS = 50;
     private static final int COMMANDS = 2_000;

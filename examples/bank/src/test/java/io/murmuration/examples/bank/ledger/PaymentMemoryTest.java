@@ -51,7 +51,7 @@ class PaymentMemoryTest {
         PaymentMemory memory = PaymentMemory.empty(sample);
         for (int i = 0; i < sample; i++) {
             String id = new UUID(1, i).toString();
-            // Each command that is read has texts of its own.
+            // Each decoded command has its own strings.
             memory = memory.with(new Remembered(id, "from" + i % 500, "to" + i % 500, 1, i, 0, null, 1, 1));
         }
         long all = (alive() - before) * (PaymentMemory.PAYMENTS_MAX / sample);
@@ -62,7 +62,7 @@ class PaymentMemoryTest {
                 .findFirst()
                 .orElseThrow();
 
-        // A node that takes over the state of another one holds its own besides.
+        // A node that installs another node's state also holds its own.
         assertThat(Long.parseLong(heap.substring(4, heap.length() - 1)) << 30).isGreaterThan(2 * all);
         assertThat(Files.readString(Path.of("bank"))).contains(" " + heap + " ");
     }
