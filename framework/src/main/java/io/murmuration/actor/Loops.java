@@ -2,8 +2,14 @@ package io.murmuration.actor;
 
 import com.typesafe.config.Config;
 import io.murmuration.actor.dispatch.EventLoopGroup;
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
+import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
+import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
  * Keeps configurations that name {@code Loops$Configurator} working.
@@ -11,13 +17,47 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
  * @deprecated Let the dispatcher inherit its {@code executor} from {@code reference.conf}.
  */
 @Deprecated
-public final class Loops extends EventLoopGroup {
-    Loops(ThreadFactory factory) {
-        super(1, factory);
+public final class Loops extends AbstractExecutorService {
+    private final ExecutorService loops;
+
+    private Loops(ExecutorService loops) {
+        this.loops = loops;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        loops.execute(task);
+    }
+
+    @Override
+    public void shutdown() {
+        loops.shutdown();
+    }
+
+    @Override
+    public List<Runnable> shutdownNow() {
+        return loops.shutdownNow();
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return loops.isShutdown();
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return loops.isTerminated();
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+        return loops.awaitTermination(timeout, unit);
     }
 
     /** Created by Pekko for a dispatcher whose {@code executor} names it. */
-    public static final class Configurator extends EventLoopGroup.Configurator {
+    public static final class Configurator extends ExecutorServiceConfigurator {
+        private final EventLoopGroup.Configurator current;
+
         /**
          * Reads the dispatcher's settings.
          *
@@ -26,6 +66,18 @@ public final class Loops extends EventLoopGroup {
          */
         public Configurator(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);
+            this.current = new EventLoopGroup.Configurator(config, prerequisites);
+        }
+
+        @Override
+        public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
+            ExecutorServiceFactory factory = current.createExecutorServiceFactory(id, threadFactory);
+            return new ExecutorServiceFactory() {
+                @Override
+                public ExecutorService createExecutorService() {
+                    return new Loops(factory.createExecutorService());
+                }
+            };
         }
     }
 }

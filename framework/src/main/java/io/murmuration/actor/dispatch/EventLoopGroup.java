@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Executes a dispatcher's tasks on {@link EventLoop}s. All children of one parent, such as the actors of a group, share
  * a loop, so their messages to each other wake no other thread.
  */
-public class EventLoopGroup extends AbstractExecutorService {
+public final class EventLoopGroup extends AbstractExecutorService {
     /** The interval between stall checks. */
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
 
@@ -47,7 +47,7 @@ public class EventLoopGroup extends AbstractExecutorService {
      * @param threads the number of loops, at least one
      * @param factory creates their threads
      */
-    protected EventLoopGroup(int threads, ThreadFactory factory) {
+    EventLoopGroup(int threads, ThreadFactory factory) {
         this(threads, factory, Long.MAX_VALUE);
     }
 
@@ -154,7 +154,7 @@ public class EventLoopGroup extends AbstractExecutorService {
     }
 
     /** Instantiated by Pekko for {@code executor = "io.murmuration.actor.dispatch.EventLoopGroup$Configurator"}. */
-    public static class Configurator extends ExecutorServiceConfigurator {
+    public static final class Configurator extends ExecutorServiceConfigurator {
         private final int threads;
         private final long turnNanos;
         private final Scheduler scheduler;

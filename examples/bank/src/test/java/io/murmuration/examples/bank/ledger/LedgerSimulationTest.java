@@ -77,7 +77,7 @@ class LedgerSimulationTest {
                 .nodes(5)
                 .always("the balances add up to the total", LedgerSimulationTest::addsUp)
                 .calls(calls::add)
-                .seed(42)
+                .seed(7)
                 .run((random, caller) -> random.nextInt(10) == 0
                         ? new Open("alice")
                         : new Deposit("alice", 1 + random.nextInt(100), "p" + random.nextLong()));
