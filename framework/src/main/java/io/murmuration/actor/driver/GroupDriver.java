@@ -85,6 +85,7 @@ public final class GroupDriver implements Founding.Port {
     private long writes;
     private boolean ticking;
     private boolean running;
+    private boolean hasLeader;
     private @Nullable ReplicaId replica;
     private @Nullable PeerDriver peers;
 
@@ -149,6 +150,10 @@ public final class GroupDriver implements Founding.Port {
         } else if (message instanceof GroupMessage.LevelIs m) {
             toMonitor(monitor -> monitor.levelIs(m.level()));
         } else if (message instanceof GroupMessage.LeaderKnown m) {
+            hasLeader = m.known();
+            if (hasLeader && !members.equals(Members.NONE)) {
+                reporter.announce(members);
+            }
             toMonitor(monitor -> monitor.leaderKnown(m.known(), host.nanos()));
         } else if (message instanceof GroupMessage.OtherGroup m) {
             toMonitor(monitor -> monitor.heardOtherGroup(m.node(), host.nanos()));
@@ -174,6 +179,10 @@ public final class GroupDriver implements Founding.Port {
         }
         if (!foreign) {
             reporter.heard(wire.from(), rpc, replica != null);
+        }
+        if (running && !foreign && !hasLeader && rpc instanceof FoundingRpc.Leads leads) {
+            // This replica was removed, and all members that its log names may have left since.
+            reporter.announce(leads.members().bare());
         }
         if (running && !(foreign && asks)) {
             introduce(wire.from(), rpc);

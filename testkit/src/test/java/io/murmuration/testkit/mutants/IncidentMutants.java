@@ -61,6 +61,13 @@ final class IncidentMutants {
                                 "if (members().deleted()) {")
                         .inWorldsWith("DELETE_GROUP", "LOSS")
                         .caughtBy("NO_FALSE_ALARM"),
+                Mutant.of(
+                                "removed node keeps its old members",
+                                "membership",
+                                "commands on a removed node find no leader")
+                        .patch("actor/driver/GroupDriver.java", "reporter.announce(leads.members().bare());", "")
+                        .caughtByUnitTest("io.murmuration.actor.driver.GroupDriverTest"
+                                + "#itsGatewayLearnsTheCurrentMembersFromTheLeader"),
                 Mutant.of("tombstone never requested", "deletion", "a member that missed the deletion keeps its data")
                         .patch(MONITOR, "port.askIfDeleted(node);", "probe(node);")
                         .inWorldsWith("DELETE_GROUP", "LOSS")

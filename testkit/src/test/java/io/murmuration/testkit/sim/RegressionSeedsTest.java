@@ -37,6 +37,12 @@ final class RegressionSeedsTest {
         recovers(SLOW_DISKS.seed(seed));
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = 940016488)
+    void aRemovedNodeFindsTheLeaderAfterAllMembersThatItKnewHaveLeft(long seed) {
+        recovers(CLUSTER.seed(seed));
+    }
+
     private static void recovers(SimulatedCluster<?> cluster) {
         assertThat(cluster.run(Registers::next).answered()).isPositive();
     }

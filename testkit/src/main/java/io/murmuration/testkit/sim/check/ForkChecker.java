@@ -5,6 +5,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.Invariant;
@@ -56,6 +57,12 @@ public final class ForkChecker implements SimObserver {
     public void wiped(SimNode node) {
         applied.remove(node.name());
         noted.remove(node.name());
+    }
+
+    /** A later commit record says nothing about entries that only the previous process knew to be committed. */
+    @Override
+    public void recovered(SimNode node, Recovered recovered) {
+        appliedBy(node).keySet().removeIf(index -> index > recovered.commit());
     }
 
     @Override
