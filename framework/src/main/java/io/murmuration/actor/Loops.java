@@ -20,6 +20,11 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
 public final class Loops extends AbstractExecutorService {
     private final ExecutorService loops;
 
+    /** The released constructor. */
+    Loops(int threads, ThreadFactory factory) {
+        this(new EventLoopGroup(threads, factory));
+    }
+
     private Loops(ExecutorService loops) {
         this.loops = loops;
     }

@@ -47,7 +47,7 @@ public final class EventLoopGroup extends AbstractExecutorService {
      * @param threads the number of loops, at least one
      * @param factory creates their threads
      */
-    EventLoopGroup(int threads, ThreadFactory factory) {
+    public EventLoopGroup(int threads, ThreadFactory factory) {
         this(threads, factory, Long.MAX_VALUE);
     }
 
