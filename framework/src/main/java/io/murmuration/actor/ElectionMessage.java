@@ -57,13 +57,13 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
      * Asks Election to confirm that this node still leads, and then to notify the Gateway whose reads are waiting. Only
      * a heartbeat round that starts after this message counts.
      *
-     * @param asker the Gateway's node
+     * @param gateway the Gateway's node
      * @param life the Gateway's instance id
      * @param id the Gateway's id for these reads
      * @param index Log's commit index, which that node must apply before it reads
      * @param term the term that Log led when it recorded the index
      */
-    record ConfirmRead(String asker, UUID life, long id, long index, long term) implements Local {}
+    record ConfirmRead(String gateway, UUID life, long id, long index, long term) implements Local {}
 
     /**
      * Log's reply to {@link LogMessage.Pulse}.

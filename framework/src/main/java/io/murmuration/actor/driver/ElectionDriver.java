@@ -80,7 +80,7 @@ public final class ElectionDriver implements Effect.Port {
         } else if (message instanceof ElectionMessage.Together m) {
             return fromNode(m.wire(), now);
         } else if (message instanceof ElectionMessage.ConfirmRead m) {
-            return core.confirmRead(m.asker(), m.life(), m.id(), m.index(), m.term(), now);
+            return core.confirmRead(m.gateway(), m.life(), m.id(), m.index(), m.term(), now);
         } else if (message instanceof ElectionMessage.LeaderHeard m) {
             return core.leaderHeard(m.term(), m.leader(), now);
         } else if (message instanceof StoreMessage.Written m) {

@@ -113,8 +113,8 @@ final class Campaign {
      */
     boolean yieldsTo(FencePurpose.PreVoteOf other, EntryId ownLast, ElectionState state) {
         boolean first = ownLast.equals(other.request().last())
-                && state.self.node().compareTo(other.asker().node()) < 0;
-        return role == Role.PRE_CANDIDATE && !first && state.members.votes(other.asker());
+                && state.self.node().compareTo(other.candidate().node()) < 0;
+        return role == Role.PRE_CANDIDATE && !first && state.members.votes(other.candidate());
     }
 
     /** Records a grant that matches this campaign's role and term. */

@@ -160,7 +160,7 @@ public final class Election {
      * Confirms for a read that this node still leads (thesis 6.4). The read is refused unless this node leads exactly
      * this term.
      *
-     * @param asker the node of the requesting Gateway
+     * @param gateway the node of the requesting Gateway
      * @param life that Gateway's instance id
      * @param id that Gateway's id for the batch of reads
      * @param index Log's commit index when the read arrived
@@ -168,8 +168,8 @@ public final class Election {
      * @param now the monotonic clock in nanoseconds
      * @return the effects
      */
-    public List<Effect> confirmRead(String asker, UUID life, long id, long index, long term, long now) {
-        roles.confirmRead(asker, life, id, index, term, now);
+    public List<Effect> confirmRead(String gateway, UUID life, long id, long index, long term, long now) {
+        roles.confirmRead(gateway, life, id, index, term, now);
         return state.take();
     }
 

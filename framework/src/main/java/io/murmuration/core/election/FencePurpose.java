@@ -20,18 +20,18 @@ sealed interface FencePurpose {
     record Run() implements FencePurpose {}
 
     /** Another node asks for a pre-vote. */
-    record PreVoteOf(Peer asker, ElectionRpc.PreVote request) implements FencePurpose {
+    record PreVoteOf(Peer candidate, ElectionRpc.PreVote request) implements FencePurpose {
         @Override
         public boolean replaces(FencePurpose older) {
-            return older instanceof PreVoteOf that && that.asker.equals(asker);
+            return older instanceof PreVoteOf that && that.candidate.equals(candidate);
         }
     }
 
     /** Another node asks for a vote. */
-    record VoteOf(Peer asker, ElectionRpc.RequestVote request) implements FencePurpose {
+    record VoteOf(Peer candidate, ElectionRpc.RequestVote request) implements FencePurpose {
         @Override
         public boolean replaces(FencePurpose older) {
-            return older instanceof VoteOf that && that.asker.equals(asker);
+            return older instanceof VoteOf that && that.candidate.equals(candidate);
         }
     }
 }

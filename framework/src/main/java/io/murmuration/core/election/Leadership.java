@@ -168,19 +168,19 @@ final class Leadership {
      * flight, and otherwise when the current one is confirmed or T/10 has passed. A valid lease, which is checked after
      * the read index was taken, confirms the read at once.
      */
-    void confirm(String asker, UUID life, long id, long index, long now) {
+    void confirm(String gateway, UUID life, long id, long index, long now) {
         // Wake even under a lease: the group is in use, and the lease should cover the next read too.
         leaveQuiescence(now);
         quiet = false;
         if (lease.holds(now)) {
-            ReadIndexQueue.ready(state, asker, life, id, index);
+            ReadIndexQueue.ready(state, gateway, life, id, index);
             return;
         }
         if (reads.isFull()) {
-            ReadIndexQueue.refuse(state, asker, life, id, ClientRpc.Refusal.OVERLOADED, state.self.node());
+            ReadIndexQueue.refuse(state, gateway, life, id, ClientRpc.Refusal.OVERLOADED, state.self.node());
             return;
         }
-        reads.add(asker, life, id, index, round + 1);
+        reads.add(gateway, life, id, index, round + 1);
         if (!roundInFlight()) {
             startReadRound(now);
         }

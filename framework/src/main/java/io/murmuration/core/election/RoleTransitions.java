@@ -84,11 +84,11 @@ final class RoleTransitions {
         }
     }
 
-    void confirmRead(String asker, UUID life, long id, long index, long term, long now) {
+    void confirmRead(String gateway, UUID life, long id, long index, long term, long now) {
         if (leadership != null && term == state.term()) {
-            leadership.confirm(asker, life, id, index, now);
+            leadership.confirm(gateway, life, id, index, now);
         } else {
-            ReadIndexQueue.refuse(state, asker, life, id, ClientRpc.Refusal.NOT_LEADER, leaderTracker.leader());
+            ReadIndexQueue.refuse(state, gateway, life, id, ClientRpc.Refusal.NOT_LEADER, leaderTracker.leader());
         }
     }
 
@@ -247,7 +247,7 @@ final class RoleTransitions {
         if (purpose instanceof FencePurpose.PreVoteOf asked) {
             if (voteHandler.decide(asked, last, now) && own != null && own.yieldsTo(asked, last, state)) {
                 campaign = null;
-                become(asked.asker().node() + " is also campaigning");
+                become(asked.candidate().node() + " is also campaigning");
             }
         } else if (purpose instanceof FencePurpose.VoteOf asked) {
             if (voteHandler.decide(asked, last, now)) {
@@ -255,7 +255,7 @@ final class RoleTransitions {
                 state.timer.reset(now);
                 leaderTracker.leaderDown().voted(now);
                 campaign = null;
-                become("voted for " + asked.asker().node());
+                become("voted for " + asked.candidate().node());
             }
         } else if (own != null && own.waitsFor(attempt)) {
             if (!state.mayStand) {
@@ -300,9 +300,9 @@ final class RoleTransitions {
     private void reevaluateRequests(long now) {
         for (FencePurpose overtaken : state.fences.overtaken()) {
             if (overtaken instanceof FencePurpose.PreVoteOf asked) {
-                voteHandler.asked(asked.asker(), asked.request(), now);
+                voteHandler.asked(asked.candidate(), asked.request(), now);
             } else if (overtaken instanceof FencePurpose.VoteOf asked) {
-                requestVote(asked.asker(), asked.request(), now);
+                requestVote(asked.candidate(), asked.request(), now);
             }
         }
     }

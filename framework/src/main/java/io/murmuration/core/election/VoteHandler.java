@@ -60,7 +60,7 @@ final class VoteHandler {
         }
         // Wait for this term's vote to be durable. A requester that got the pre-vote first would start a new
         // term instead of waiting for that vote.
-        state.replyVote(asked.asker(), new PreVoteReply(state.term(), request.term(), granted));
+        state.replyVote(asked.candidate(), new PreVoteReply(state.term(), request.term(), granted));
         return granted;
     }
 
@@ -81,7 +81,7 @@ final class VoteHandler {
      */
     boolean decide(FencePurpose.VoteOf asked, EntryId ownLast, long now) {
         RequestVote request = asked.request();
-        Peer candidate = asked.asker();
+        Peer candidate = asked.candidate();
         boolean granted = !refuses(now, request.transfer())
                 && VoteRule.grants(state.ballots.current(), request.term(), candidate, request.last(), ownLast);
         if (!granted) {

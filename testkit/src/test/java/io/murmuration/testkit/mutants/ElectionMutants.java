@@ -246,8 +246,8 @@ final class ElectionMutants {
                                 "heartbeats sent before the read confirm it")
                         .patch(
                                 LEADERSHIP,
-                                "reads.add(asker, life, id, index, round + 1);",
-                                "reads.add(asker, life, id, index, round);")
+                                "reads.add(gateway, life, id, index, round + 1);",
+                                "reads.add(gateway, life, id, index, round);")
                         .caughtByUnitTest(TESTS + "ReadIndexQueueTest#readIsConfirmedByARoundThatStartedAfterItCame"),
                 Mutant.of("read not confirmed", "thesis 6.4", "a deposed leader serves reads")
                         .patch(LEADERSHIP, "long round = confirmedRound();", "long round = this.round;")

@@ -43,6 +43,12 @@ final class RegressionSeedsTest {
         recovers(CLUSTER.seed(seed));
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = 940020414)
+    void aCommitRecordIsNotAttributedToAnEntryOfThePreviousProcess(long seed) {
+        recovers(CLUSTER.seed(seed));
+    }
+
     private static void recovers(SimulatedCluster<?> cluster) {
         assertThat(cluster.run(Registers::next).answered()).isPositive();
     }
