@@ -59,6 +59,8 @@
     <logback.version>1.5.18</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
+    <micrometer.version>1.15.12</micrometer.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <pcollections.version>5.0.0</pcollections.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
@@ -120,6 +122,7 @@
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
     <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
     <maven-jar-plugin.version>3.4.2</maven-jar-plugin.version>
+    <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
     <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
     <maven-deploy-plugin.version>3.1.4</maven-deploy-plugin.version>
   </properties>
@@ -159,6 +162,28 @@
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-management-cluster-http_${scala.binary.version}</artifactId>
         <version>${pekko-management.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-management-cluster-bootstrap_${scala.binary.version}</artifactId>
+        <version>${pekko-management.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-discovery-kubernetes-api_${scala.binary.version}</artifactId>
+        <version>${pekko-management.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>
@@ -561,6 +586,7 @@
                     <include>org.apache.pekko:pekko-http*_${scala.binary.version}:[${pekko-http.version}]</include>
                     <include>org.apache.pekko:pekko-parsing_${scala.binary.version}:[${pekko-http.version}]</include>
                     <include>org.apache.pekko:pekko-management*_${scala.binary.version}:[${pekko-management.version}]</include>
+                    <include>org.apache.pekko:pekko-discovery-kubernetes-api_${scala.binary.version}:[${pekko-management.version}]</include>
                     <include>org.apache.pekko:pekko-persistence-jdbc_${scala.binary.version}:[${pekko-persistence-jdbc.version}]</include>
                     <include>org.apache.pekko:pekko-*_${scala.binary.version}:[${pekko.version}]</include>
                   </includes>

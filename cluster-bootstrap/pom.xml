@@ -53,6 +53,26 @@
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-management-cluster-bootstrap_${scala.binary.version}</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-discovery-kubernetes-api_${scala.binary.version}</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
@@ -68,6 +88,10 @@
       <artifactId>murmuration-persistence</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <!-- Only for the command line; a node does not need it. -->
@@ -76,6 +100,12 @@
     <dependency>
       <groupId>io.murmuration</groupId>
       <artifactId>murmuration-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Issues certificates for the TLS tests. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- For the tests that run a group on a journal other than the embedded one. -->

@@ -88,6 +88,10 @@
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+    </dependency>
     <!-- The codec preserves these collections if the application has the library. -->
     <dependency>
       <groupId>org.pcollections</groupId>
