@@ -6,10 +6,14 @@ import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
@@ -19,20 +23,31 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "murmuration",
-        description = "Inspects the data that Murmuration nodes have stored.",
+        description = "Operates running Murmuration nodes, and inspects the data of stopped ones.",
         mixinStandardHelpOptions = true,
         version = "Murmuration 0.1.0",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = JournalCommand.class)
+        subcommands = {
+            JournalCommand.class,
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:success, and no problem was found",
+            "1:a problem was found, or the request was declined",
+            "2:usage error, or unusable input",
+            "3:the node is unreachable",
+            "4:the node refused the credentials",
+            "5:the outcome of the request is unknown"
+        })
 public final class MurmurationCommand implements Runnable {
     /** Exit code: the data is intact. */
-    static final int FINE = 0;
+    static final int FINE = ExitCodes.FINE;
 
     /** Exit code: the data is corrupt. */
-    static final int DAMAGED = 1;
+    static final int DAMAGED = ExitCodes.PROBLEM;
 
     /** Exit code: usage error, or the directory cannot be read. */
-    static final int UNUSABLE = 2;
+    static final int UNUSABLE = ExitCodes.UNUSABLE;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -47,6 +62,8 @@ public final class MurmurationCommand implements Runnable {
      * @param arguments the command and its options, see {@code --help}
      */
     public static void main(String[] arguments) {
+        // The tool has no logging backend, which SLF4J would warn about.
+        System.getProperties().putIfAbsent("slf4j.internal.verbosity", "ERROR");
         PrintWriter out = new PrintWriter(
                 new OutputStreamWriter(new FileOutputStream(FileDescriptor.out), StandardCharsets.UTF_8));
         // Keep whatever the application's classes log or print out of the result.
@@ -58,18 +75,43 @@ public final class MurmurationCommand implements Runnable {
 
     /** Builds the command line. The caller may redirect its streams. */
     static CommandLine line() {
-        return new CommandLine(new MurmurationCommand()).setExecutionExceptionHandler((failure, line, parsed) -> {
-            if (!(failure instanceof StorageException)) {
-                failure.printStackTrace(line.getErr());
-            }
-            line.getErr().println("murmuration: " + failure.getMessage());
-            return UNUSABLE;
-        });
+        CommandLine root = new CommandLine(new MurmurationCommand());
+        IParameterExceptionHandler usage = root.getParameterExceptionHandler();
+        return root.setCaseInsensitiveEnumValuesAllowed(true)
+                .setParameterExceptionHandler((failure, arguments) -> {
+                    printJsonError(failure.getCommandLine(), List.of(arguments), "usage", failure.getMessage());
+                    return usage.handleParseException(failure, arguments);
+                })
+                .setExecutionExceptionHandler(MurmurationCommand::report);
+    }
+
+    private static int report(Exception failure, CommandLine line, ParseResult parsed) {
+        if (!(failure instanceof CommandException || failure instanceof StorageException)) {
+            failure.printStackTrace(line.getErr());
+        }
+        String message = String.valueOf(failure.getMessage());
+        CommandException error = failure instanceof CommandException known ? known : CommandException.unusable(message);
+        printJsonError(line, parsed.expandedArgs(), error.code(), message);
+        line.getErr().println("murmuration: " + Output.printable(message));
+        return error.exitCode();
+    }
+
+    /** The journal commands have no {@link Output}: they may already have printed JSON lines when they fail. */
+    private static void printJsonError(
+            CommandLine line, List<String> arguments, String code, @Nullable String message) {
+        boolean supported =
+                line.getParent() == null || line.getMixins().values().stream().anyMatch(Output.class::isInstance);
+        if (supported && arguments.contains("--json")) {
+            line.getOut()
+                    .println(Output.printable(Output.object().put("error", code).put("message", message)));
+        }
     }
 
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "Missing command; for example, run \"murmuration journal inspect DIR\".");
+                spec.commandLine(),
+                "Missing command; for example, run \"murmuration status --url URL\" or"
+                        + " \"murmuration journal inspect DIR\".");
     }
 }
