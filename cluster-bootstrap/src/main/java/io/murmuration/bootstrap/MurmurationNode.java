@@ -7,6 +7,8 @@ import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
+import io.murmuration.bootstrap.management.ManagementServer;
+import io.murmuration.bootstrap.tls.TlsSettings;
 import io.murmuration.persistence.MurmurationStorage;
 import java.time.Duration;
 import java.util.Objects;
@@ -21,7 +23,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.SpawnProtocol;
-import org.apache.pekko.management.javadsl.PekkoManagement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,6 +90,7 @@ public final class MurmurationNode implements AutoCloseable {
     public static MurmurationNode start(Config config) {
         boolean management;
         Optional<Duration> clientTimeout;
+        Config secured;
         try {
             ClassPathCheck.requireUsable();
             GroupSettings settings = GroupSettings.from(config);
@@ -100,17 +102,17 @@ public final class MurmurationNode implements AutoCloseable {
                             "[{}] {} is not a known setting and has no effect; check its name against reference.conf",
                             settings.node(),
                             key));
+            secured = TlsSettings.configure(config);
             Ports.requireFree(config, management);
         } catch (ConfigException | IllegalArgumentException wrong) {
             throw refused(wrong);
         }
-        MurmurationNode node = new MurmurationNode(create(config));
+        MurmurationNode node = new MurmurationNode(create(secured));
         try {
             node.openStorage(config);
             ClientReaper.start(node.system.classicSystem(), clientTimeout);
             if (management) {
-                PekkoManagement.get(node.system.classicSystem())
-                        .start()
+                ManagementServer.start(node.system.classicSystem())
                         .toCompletableFuture()
                         .join();
             }

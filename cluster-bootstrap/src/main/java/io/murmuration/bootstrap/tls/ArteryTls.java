@@ -1,0 +1,46 @@
+package io.murmuration.bootstrap.tls;
+
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import scala.Option;
+
+/**
+ * Gives Artery the engines of {@link NodeTls}. It accepts every valid certificate from a trusted authority, whereas
+ * Pekko's own provider also requires that the certificates of all nodes share a name.
+ *
+ * @since 0.1.0
+ */
+public final class ArteryTls implements SSLEngineProvider {
+    private final NodeTls tls;
+
+    /**
+     * Called by Pekko.
+     *
+     * @param system the system that is starting
+     */
+    public ArteryTls(ActorSystem system) {
+        this.tls = NodeTls.get(system);
+    }
+
+    @Override
+    public SSLEngine createServerSSLEngine(String hostname, int port) {
+        return tls.serverEngine();
+    }
+
+    @Override
+    public SSLEngine createClientSSLEngine(String hostname, int port) {
+        return tls.clientEngine(hostname, port);
+    }
+
+    @Override
+    public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
+        return verifyServerSession(hostname, session);
+    }
+
+    @Override
+    public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
+        return NodeTls.peerProblem(session).map(Option::<Throwable>apply).orElse(Option.empty());
+    }
+}
