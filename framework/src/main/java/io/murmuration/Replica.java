@@ -177,6 +177,20 @@ public interface Replica<S> extends GroupClient {
     CompletionStage<Explanation> explain();
 
     /**
+     * Compares the whole state of all voters and learners at one log index: the application's state, the sessions, the
+     * log time and the configuration. Each member hashes its state in the background. Nothing is written to the log.
+     *
+     * @param timeout how long to wait for the members' hashes; must be positive
+     * @return the hashes, and a reason for each member that sent none. Fails with {@link NotAppliedException.Closed} if
+     *     this node does not know the group's members or the group is stopped on it, and with
+     *     {@link NotAppliedException.Overloaded} if too many comparisons are waiting
+     * @since 0.1.0
+     */
+    default CompletionStage<StateComparison> verify(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot compare the members' states.");
+    }
+
+    /**
      * Deletes the group and its data on all members. The deletion is committed through the log. Each member then stops
      * its replica, erases it and keeps a tombstone; a member that is down does so when it returns. Afterwards
      * {@link Murmuration#start} returns a replica that stops at once, and only {@link Murmuration#create} can reuse the
