@@ -174,6 +174,11 @@
         <version>${pekko-management.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-management-pki_${scala.binary.version}</artifactId>
+        <version>${pekko-management.version}</version>
+      </dependency>
+      <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-bom</artifactId>
         <version>${micrometer.version}</version>
