@@ -18,7 +18,7 @@
     <dependency>
       <groupId>io.murmuration</groupId>
       <artifactId>murmuration-persistence</artifactId>
-      <!-- The journal and snapshot store that reference.conf names by default. The framework's code does not import it. -->
+      <!-- The journal and snapshot store that reference.conf names by default. The framework's code imports it only for metrics. -->
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutNanos the election timeout T
  * @param down why the replica is not running, or null while it runs
  * @param trouble why the replica last stopped, if no command has completed since; otherwise empty
- * @param gateway the commands pending at the Gateway, or null while the replica is not running
+ * @param gateway the commands pending at the Gateway, or null if it has not replied
  * @param election the Election actor's reply
  * @param log the Log actor's reply
  * @param machine the Machine actor's reply
@@ -119,6 +119,23 @@ public record StatusReplies(
                 part instanceof StatusPart.OfMachine reply ? reply : machine,
                 part instanceof StatusPart.OfSnapshots reply ? reply.view() : snapshots,
                 part instanceof StatusPart.OfLog reply ? reply.otherGroups() : otherGroups);
+    }
+
+    /** Adds the Gateway's part to the replies of a replica that is not running. */
+    public StatusReplies with(ClientView view) {
+        return new StatusReplies(
+                group,
+                groupId,
+                node,
+                timeoutNanos,
+                down,
+                trouble,
+                view,
+                election,
+                log,
+                machine,
+                snapshots,
+                otherGroups);
     }
 
     /** Whether all four actors have replied. */

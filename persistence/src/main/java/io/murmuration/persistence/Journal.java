@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -160,6 +161,16 @@ final class Journal implements AutoCloseable {
     /** The bytes of live records that were copied forward, since the journal was opened. */
     long copiedBytes() {
         return writer.copiedBytes();
+    }
+
+    /** The bytes of the requests that the writer thread has not taken yet. */
+    long queuedBytes() {
+        return queue.bytes();
+    }
+
+    /** Sets the listener for the duration of each write group's fsync, in nanoseconds. */
+    void onFsync(LongConsumer listener) {
+        writer.onFsync(listener);
     }
 
     /** Completes with the reason when the journal has failed permanently. */

@@ -63,6 +63,15 @@ final class JournalQueue {
         }
     }
 
+    long bytes() {
+        lock.lock();
+        try {
+            return bytes;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Whether no request is queued. The writer thread may still be busy with earlier ones. */
     boolean isEmpty() {
         lock.lock();

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ final class JournalWriter {
     private SegmentWriter segment;
     private final AtomicLong appendedBytes = new AtomicLong();
     private final AtomicLong copiedBytes = new AtomicLong();
+    private volatile LongConsumer fsyncListener = nanos -> {};
 
     /** A record that becomes visible when its group is durable. */
     private record Stored(StreamIndex stream, long last, long place, int bytes) {}
@@ -68,7 +70,8 @@ final class JournalWriter {
         int appended = buffer.bytes();
         if (appended > 0) {
             copies.addTo(buffer, segment.segment().id());
-            segment.append(buffer);
+            long fsyncNanos = segment.append(buffer);
+            fsyncListener.accept(fsyncNanos);
         }
         publish();
         appendedBytes.addAndGet(appended);
@@ -99,6 +102,11 @@ final class JournalWriter {
         place.disk().forceFolder(place.folder());
         // Reuse only after the fsync. Otherwise a power failure could restore the old name with the new content.
         renamed.forEach(index::addSpare);
+    }
+
+    /** Sets the listener for the duration of each write group's fsync. May be called on any thread. */
+    void onFsync(LongConsumer listener) {
+        fsyncListener = listener;
     }
 
     /** The bytes written for requests, excluding copies. */

@@ -35,6 +35,7 @@ public final class MurmurationStorage implements Extension {
 
     private final Config config;
     private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
+    private final StorageMonitor monitor = new StorageMonitor();
     private @Nullable Storage storage;
     private @Nullable StorageException refusal;
 
@@ -94,6 +95,15 @@ public final class MurmurationStorage implements Extension {
         return failed.isDone();
     }
 
+    /**
+     * Returns the source of the storage's metrics. Internal: it may change in any build.
+     *
+     * @return the monitor
+     */
+    public StorageMonitor monitor() {
+        return monitor;
+    }
+
     /** Returns the storage, opening it if necessary. */
     synchronized Storage opened() {
         if (refusal != null) {
@@ -108,6 +118,7 @@ public final class MurmurationStorage implements Extension {
                 fail(e);
                 throw e;
             }
+            monitor.opened(storage.journal(), Path.of(config.getString("murmuration.data-dir")));
             storage.journal().failed().thenAccept(this::fail);
             storage.snapshots().failed().thenAccept(this::fail);
         }

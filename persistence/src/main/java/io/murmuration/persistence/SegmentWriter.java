@@ -184,16 +184,20 @@ final class SegmentWriter implements Closeable {
      *
      * <p>Within the preallocated zeros the file size does not change, so {@code force(false)} is enough, at half the
      * cost. A group that goes past them preallocates more, and fsyncs the size too.
+     *
+     * @return the duration of the fsync in nanoseconds
      */
-    void append(GroupBuffer group) throws IOException {
+    long append(GroupBuffer group) throws IOException {
         long end = segment.end() + group.bytes();
         DiskIo.writeFully(file, group.contentAndZeros(zeroesAfter(end)), segment.end());
         boolean grows = end > allocated;
         if (grows) {
             allocated = zeroes(file, end, segment, settings);
         }
+        long began = System.nanoTime();
         file.force(grows);
         segment.extendTo(end);
+        return System.nanoTime() - began;
     }
 
     /**

@@ -9,11 +9,32 @@ import org.jspecify.annotations.Nullable;
 public final class PendingResult {
     private final CompletableFuture<Object> future = new CompletableFuture<>();
     private final AtomicBoolean claimed = new AtomicBoolean();
+    private @Nullable Observer observer;
+
+    /** Learns the outcome before the caller does, whose continuations may block. It must not throw. */
+    @FunctionalInterface
+    public interface Observer {
+        /** {@code failure} is null for a success. */
+        void completed(@Nullable Throwable failure);
+    }
+
+    /** Sets the only observer. Call it before the result is passed to another thread. */
+    public void observeWith(Observer only) {
+        observer = only;
+    }
+
+    private void report(@Nullable Throwable failure) {
+        Observer once = observer;
+        if (once != null) {
+            observer = null;
+            once.completed(failure);
+        }
+    }
 
     /** Takes the exclusive right to complete the result. Returns null if it is already claimed. */
     @Nullable
     Claim claim() {
-        return claimed.compareAndSet(false, true) ? new Claim(future) : null;
+        return claimed.compareAndSet(false, true) ? new Claim(this) : null;
     }
 
     void complete(Object value) {
@@ -44,15 +65,17 @@ public final class PendingResult {
     /**
      * The exclusive right to complete a result. Completing it runs the caller's continuations.
      *
-     * @param future the future that the caller holds
+     * @param result the claimed result
      */
-    public record Claim(CompletableFuture<Object> future) {
+    public record Claim(PendingResult result) {
         public void complete(Object value) {
-            future.complete(value);
+            result.report(null);
+            result.future.complete(value);
         }
 
         public void fail(Throwable failure) {
-            future.completeExceptionally(failure);
+            result.report(failure);
+            result.future.completeExceptionally(failure);
         }
     }
 }

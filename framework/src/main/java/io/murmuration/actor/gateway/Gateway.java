@@ -300,7 +300,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         UUID id = driver.groupId();
         if (replica == null || id == null) {
             StatusReplies parts = StatusReplies.down(group, id, settings, role, why, settings.founders());
-            ask.parts().complete(parts);
+            ask.parts().complete(parts.with(client.view(System.nanoTime())));
         } else {
             StatusReplies parts =
                     StatusReplies.running(group, id, settings, lastFailure, client.view(System.nanoTime()));

@@ -115,7 +115,7 @@ public final class GatewayReplica<S> implements Replica<S> {
     public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
         RequestSubmitter.require(query != null, "The query is null; pass a query object.");
         if (!evaluator.takes(query)) {
-            return RequestSubmitter.refused(new NotAppliedException.Unsupported(evaluator.unknown(query)));
+            return submitter.refuseQuery(new NotAppliedException.Unsupported(evaluator.unknown(query)));
         }
         return submitter.call(
                 timeout,

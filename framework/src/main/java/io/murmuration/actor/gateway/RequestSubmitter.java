@@ -156,6 +156,11 @@ public final class RequestSubmitter {
         return tell(what.apply(call));
     }
 
+    /** Fails a query that this node cannot answer. */
+    <T> CompletionStage<T> refuseQuery(MurmurationException failure) {
+        return refused(failure);
+    }
+
     /** Why the Gateway has stopped, or null. */
     @Nullable
     String stopped() {

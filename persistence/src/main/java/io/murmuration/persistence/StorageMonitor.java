@@ -1,0 +1,88 @@
+package io.murmuration.persistence;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the load and size of a node's storage, for metrics. It never opens the storage. Thread-safe.
+ *
+ * <p>Internal: this type may change in any build.
+ */
+public final class StorageMonitor {
+    private volatile @Nullable Opened opened;
+    private volatile LongConsumer fsyncListener = nanos -> {};
+
+    private record Opened(Journal journal, Path folder) {}
+
+    /**
+     * The size of a data directory and of its file system, in bytes.
+     *
+     * @param journalBytes the journal's files, including preallocated space and spare segments
+     * @param snapshotBytes the snapshot files
+     * @param freeBytes what this process may still write to the file system
+     * @param totalBytes the size of the file system
+     */
+    public record Usage(long journalBytes, long snapshotBytes, long freeBytes, long totalBytes) {}
+
+    StorageMonitor() {}
+
+    void opened(Journal journal, Path folder) {
+        journal.onFsync(nanos -> fsyncListener.accept(nanos));
+        opened = new Opened(journal, folder);
+    }
+
+    /**
+     * Replaces the listener for the fsyncs that make journal writes durable.
+     *
+     * @param listener receives each duration in nanoseconds, on the writer thread; it must neither block nor throw
+     */
+    public void onFsync(LongConsumer listener) {
+        fsyncListener = listener;
+    }
+
+    /** {@return the bytes that wait for the journal's writer thread; this method never waits for the disk} */
+    public long queuedBytes() {
+        Opened storage = opened;
+        return storage == null ? 0 : storage.journal().queuedBytes();
+    }
+
+    /**
+     * Measures the data directory. Blocks while the file system does.
+     *
+     * @return its usage, or empty if it has not been opened
+     * @throws IOException if it cannot be read
+     */
+    public Optional<Usage> usage() throws IOException {
+        Opened storage = opened;
+        if (storage == null) {
+            return Optional.empty();
+        }
+        FileStore store = Files.getFileStore(storage.folder());
+        return Optional.of(new Usage(
+                bytesIn(storage.folder().resolve(Storage.JOURNAL_FOLDER)),
+                bytesIn(storage.folder().resolve(Storage.SNAPSHOT_FOLDER)),
+                store.getUsableSpace(),
+                store.getTotalSpace()));
+    }
+
+    private static long bytesIn(Path folder) throws IOException {
+        long bytes = 0;
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+            for (Path file : files) {
+                try {
+                    bytes += Files.isDirectory(file) ? bytesIn(file) : Files.size(file);
+                } catch (NoSuchFileException deleted) {
+                    // Compaction has removed it since the directory was listed.
+                }
+            }
+        }
+        return bytes;
+    }
+}
