@@ -50,6 +50,9 @@ public final class NodeConfig {
     private static final String ROLES = "pekko.cluster.roles";
     private static final String DERIVED = "derived from " + ADDRESSES;
     private static final Map<String, String> KEYS = new TreeMap<>(Map.of(
+            "--tls-certificate", "murmuration.tls.certificate",
+            "--tls-key", "murmuration.tls.key",
+            "--tls-ca", "murmuration.tls.ca",
             "--node", NODE,
             "--members", MEMBERS,
             "--addresses", ADDRESSES,
