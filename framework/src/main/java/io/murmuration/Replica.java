@@ -120,6 +120,19 @@ public interface Replica<S> extends GroupClient {
     void requestSnapshot();
 
     /**
+     * Takes a backup on this node, while the group keeps serving. It contains every command that was acknowledged on
+     * any node before this call. The replica takes a snapshot, unless its last one is recent enough, and reads it back
+     * into memory.
+     *
+     * @param timeout how long to wait; must be positive, and long enough to write and read a snapshot
+     * @return the backup. Fails like {@link #read} if the group has no quorum or the replica is not running, and with a
+     *     {@link DeclinedException} if the snapshot fails or is not ready in time
+     */
+    default CompletionStage<Backup> backup(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot take a backup.");
+    }
+
+    /**
      * Replaces this node's state with another member's. The replica keeps its log, its vote and its membership. Use
      * this for a replica that has stopped because its state diverged from the majority, after fixing the cause.
      *

@@ -1,5 +1,7 @@
 package io.murmuration.actor;
 
+import io.murmuration.BackupInfo;
+import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -7,6 +9,7 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** The messages of a replica's Snapshots, and those that it sends to the replica's other actors. */
@@ -71,6 +74,22 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
 
     /** The application or Log has requested a snapshot. */
     record Requested() implements Local {}
+
+    /**
+     * Requests a backup. The Machine must have applied the index.
+     *
+     * @param index the lowest index that the backup must include
+     * @param result completed with the backup; the requester fails it when it stops waiting
+     */
+    record Export(long index, CompletableFuture<Exported> result) implements Local, GatewayMessage {}
+
+    /**
+     * A backup.
+     *
+     * @param info its description
+     * @param file the content of its file
+     */
+    record Exported(BackupInfo info, Blocks file) {}
 
     /**
      * The leader has offered Log a snapshot, which this node should pull.

@@ -133,6 +133,11 @@ public final class SnapshotsDriver implements Port {
         perform(core.loaded(id, bytes, host.nanos()));
     }
 
+    /** A snapshot could not be read for a backup. */
+    public void unreadable(SnapshotId id) {
+        perform(core.unreadable(id, host.nanos()));
+    }
+
     private void perform(List<Effect> effects) {
         for (Effect effect : effects) {
             host.beforeEffect(effect);

@@ -173,6 +173,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
                 .onMessage(GatewayMessage.ReplicaDown.class, this::onReplicaDown)
                 .onMessage(GatewayMessage.AskStatus.class, this::onAskStatus)
                 .onMessage(GatewayMessage.RequestSnapshot.class, this::onRequestSnapshot)
+                .onMessage(SnapshotsMessage.Export.class, this::onExport)
                 .onMessage(GatewayMessage.Reseed.class, this::onReseed)
                 .onMessage(GatewayMessage.Close.class, this::onClose)
                 .onAnyMessage(this::drive)
@@ -312,6 +313,15 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     private Behavior<GatewayMessage> onRequestSnapshot(GatewayMessage.RequestSnapshot request) {
         if (replica != null) {
             replica.snapshots().tell(new SnapshotsMessage.Requested());
+        }
+        return this;
+    }
+
+    private Behavior<GatewayMessage> onExport(SnapshotsMessage.Export export) {
+        if (replica == null) {
+            export.result().completeExceptionally(new NotAppliedException.Closed(why));
+        } else {
+            replica.snapshots().tell(export);
         }
         return this;
     }

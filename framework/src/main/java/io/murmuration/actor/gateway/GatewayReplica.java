@@ -1,5 +1,6 @@
 package io.murmuration.actor.gateway;
 
+import io.murmuration.Backup;
 import io.murmuration.Explanation;
 import io.murmuration.GroupChange;
 import io.murmuration.GroupSettings;
@@ -193,6 +194,13 @@ public final class GatewayReplica<S> implements Replica<S> {
     @Override
     public void requestSnapshot() {
         gateway.tell(new GatewayMessage.RequestSnapshot());
+    }
+
+    @Override
+    public CompletionStage<Backup> backup(Duration timeout) {
+        CompletionStage<Long> readIndex = read((state, index) -> index, timeout, false);
+        return InMemoryBackup.request(group, gateway, readIndex, timeout, TIMER)
+                .whenCompleteAsync((backup, failure) -> {}, CompletionDispatcher.orInline(callerExecutor));
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.core.snapshot.Snapshots;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -120,6 +121,7 @@ public final class SnapshotsActor {
         private boolean storeKnown;
         private @Nullable Held newest;
         private @Nullable SnapshotsDriver driver;
+        private @Nullable SnapshotExports exports;
         /** During a reseed, the actor to notify once another node's snapshot has replaced the stored ones. */
         private @Nullable ActorRef<GroupMessage> reseedReplyTo;
 
@@ -180,12 +182,11 @@ public final class SnapshotsActor {
                     .match(LoadSnapshotFailed.class, result -> guarded(() -> loads.failed(result.cause())))
                     .match(
                             SaveSnapshotSuccess.class,
-                            saved -> guarded(
-                                    () -> running().saved(saved.metadata().sequenceNr())))
+                            saved -> guarded(() -> saved(saved.metadata().sequenceNr())))
                     .match(
                             SaveSnapshotFailure.class,
-                            saved -> guarded(() ->
-                                    running().saveFailed(saved.metadata().sequenceNr(), String.valueOf(saved.cause()))))
+                            saved -> guarded(
+                                    () -> saveFailed(saved.metadata().sequenceNr(), String.valueOf(saved.cause()))))
                     .match(
                             DeleteSnapshotSuccess.class,
                             result -> guarded(() -> deleted(result.metadata().sequenceNr(), null)))
@@ -207,6 +208,8 @@ public final class SnapshotsActor {
                 begin(refs);
             } else if (message instanceof SnapshotsMessage.AskStatus ask) {
                 ask.replyTo().tell(started == null ? new StatusPart.OfSnapshots(SnapshotsView.NONE) : started.status());
+            } else if (message instanceof SnapshotsMessage.Export export) {
+                exports().request(export);
             } else if (started != null) {
                 if (message instanceof SnapshotsMessage.Installed installed) {
                     replaced(installed.index());
@@ -229,6 +232,7 @@ public final class SnapshotsActor {
                                         SnapshotsMessage.Wake.class, new SnapshotsMessage.Wake(), delay));
                 driver = new SnapshotsDriver(
                         context.replica(), new Snapshots(context.self(), settings, newest), host, this);
+                exports = new SnapshotExports(context, driver, this::read);
             }
         }
 
@@ -312,7 +316,12 @@ public final class SnapshotsActor {
                         Bytes encoded = coder.toBytes(effect.image());
                         return () -> running().encoded(effect, encoded.bytes(), encoded.checksum());
                     },
-                    why -> () -> running().encodingFailed(effect, why.replaceFirst("\\.$", "")));
+                    why -> () -> encodingFailed(effect, why.replaceFirst("\\.$", "")));
+        }
+
+        private void encodingFailed(Effect.Encode effect, String why) {
+            running().encodingFailed(effect, why);
+            exports().failed(effect.last().index(), why);
         }
 
         @Override
@@ -335,18 +344,31 @@ public final class SnapshotsActor {
             saveSnapshot(effect.bytes().arrays().toArray(byte[][]::new));
         }
 
+        private void saved(long index) {
+            running().saved(index);
+            exports().serve();
+        }
+
+        private void saveFailed(long index, String why) {
+            running().saveFailed(index, why);
+            exports().failed(index, "it could not be saved (" + why + "); check this node's disk");
+        }
+
         @Override
         public void load(Effect.Load effect) {
-            SnapshotId id = effect.id();
+            read(effect.id(), bytes -> running().loaded(effect.id(), bytes));
+        }
+
+        private void read(SnapshotId id, Consumer<@Nullable Blocks> then) {
             loads.exactly(
                     id.index(),
                     found -> background.run(
                             () -> {
                                 Blocks bytes = found == null ? null : SnapshotCoder.intact(found.snapshot(), id);
-                                return () -> running().loaded(id, bytes);
+                                return () -> then.accept(bytes);
                             },
-                            why -> () -> running().loaded(id, null)),
-                    index -> running().loaded(id, null));
+                            why -> () -> then.accept(null)),
+                    index -> then.accept(null));
         }
 
         private void load(long minIndex, long maxIndex) {
@@ -365,6 +387,18 @@ public final class SnapshotsActor {
 
         private SnapshotsDriver running() {
             return Objects.requireNonNull(driver, "Only a running driver starts work.");
+        }
+
+        private SnapshotExports exports() {
+            return Objects.requireNonNull(exports, "The gateway learns of this actor only after it has started.");
+        }
+
+        @Override
+        public void aroundPostStop() {
+            if (exports != null) {
+                exports.close();
+            }
+            super.aroundPostStop();
         }
 
         @Override

@@ -225,8 +225,18 @@ public final class Snapshots {
      * @param now the monotonic clock
      */
     public List<Effect> loaded(SnapshotId id, @Nullable Blocks bytes, long now) {
+        return sender.loaded(id, bytes, newest, now) ? out.take() : unreadable(id, now);
+    }
+
+    /**
+     * A snapshot could not be read. If it is the newest, another one is taken.
+     *
+     * @param id the snapshot
+     * @param now the monotonic clock
+     */
+    public List<Effect> unreadable(SnapshotId id, long now) {
         Held held = newest;
-        if (!sender.loaded(id, bytes, held, now) && held != null && id.equals(held.id())) {
+        if (held != null && id.equals(held.id())) {
             newest = null;
             out.emit(new Effect.Lost(id));
             out.warn("The snapshot at " + held.last() + " can no longer be read here, so a new one will be taken."
