@@ -1,5 +1,6 @@
 package io.murmuration;
 
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.murmuration.actor.codec.GroupCodec;
 import io.murmuration.actor.group.ReplicaEraser;
 import io.murmuration.actor.node.NodeRuntime;
@@ -252,6 +253,24 @@ public final class Murmuration implements Extension {
      */
     public Collection<String> failed() {
         return node.failed();
+    }
+
+    /**
+     * Returns this node's metrics, to export them through your own Micrometer registry:
+     *
+     * <pre>{@code
+     * Murmuration.get(system).metrics().bindTo(registry);
+     * }</pre>
+     *
+     * <p>Bind any number of registries, before or after starting groups. Counters include earlier events, and timers
+     * start empty. Gauges are updated in the background every 1 to 15 s, depending on the number of groups. The meters
+     * are removed when the ActorSystem terminates. Binding has no effect with {@code murmuration.metrics.enabled =
+     * off}, or if the registry is already bound.
+     *
+     * @return the binder, which Spring Boot applies to its registry if it is a bean
+     */
+    public MeterBinder metrics() {
+        return node.metrics()::bindTo;
     }
 
     private static final class Id extends ExtensionId<Murmuration> {

@@ -82,6 +82,8 @@ final class ArchitectureTest {
             .definedBy(ACTOR + ".status")
             .layer("watch")
             .definedBy(ACTOR + ".watch")
+            .layer("metrics")
+            .definedBy(ACTOR + ".metrics")
             .layer("gateway")
             .definedBy(ACTOR + ".gateway")
             .layer("replica")
@@ -108,12 +110,15 @@ final class ArchitectureTest {
             .mayOnlyAccessLayers("messages")
             .whereLayer("watch")
             .mayOnlyAccessLayers("messages")
+            .whereLayer("metrics")
+            .mayOnlyAccessLayers("dispatch", "messages", "status")
             .whereLayer("gateway")
-            .mayOnlyAccessLayers("dispatch", "cbor", "messages", "driver", "transport", "status", "watch")
+            .mayOnlyAccessLayers("dispatch", "cbor", "messages", "driver", "transport", "status", "watch", "metrics")
             .whereLayer("replica")
-            .mayOnlyAccessLayers("dispatch", "messages", "driver", "format", "transport")
+            .mayOnlyAccessLayers("dispatch", "messages", "driver", "format", "transport", "metrics")
             .whereLayer("group")
-            .mayOnlyAccessLayers("dispatch", "codec", "messages", "driver", "transport", "gateway", "replica")
+            .mayOnlyAccessLayers(
+                    "dispatch", "codec", "messages", "driver", "transport", "gateway", "replica", "metrics")
             .whereLayer("released names")
             .mayNotBeAccessedByAnyLayer();
 

@@ -1,6 +1,7 @@
 package io.murmuration.actor.gateway;
 
 import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.model.FeatureLevel;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
@@ -14,15 +15,17 @@ import org.apache.pekko.actor.typed.ActorRef;
  *     request that it had received. Messages still in its mailbox are never processed
  * @param featureLevel the level that this node knows to be active in the group
  * @param deletion the progress of the group's deletion
+ * @param recorder records the group's metrics
  */
 public record GatewayHandle(
         ActorRef<GatewayMessage> gateway,
         CompletionStage<String> stopped,
         IntSupplier featureLevel,
-        DeletionProgress deletion) {
+        DeletionProgress deletion,
+        GroupRecorder recorder) {
 
     /** For a node without a replica, which does not learn the feature level. */
-    public GatewayHandle(ActorRef<GatewayMessage> gateway, CompletionStage<String> stopped) {
-        this(gateway, stopped, () -> FeatureLevel.BASE, new DeletionProgress());
+    public GatewayHandle(ActorRef<GatewayMessage> gateway, CompletionStage<String> stopped, GroupRecorder recorder) {
+        this(gateway, stopped, () -> FeatureLevel.BASE, new DeletionProgress(), recorder);
     }
 }

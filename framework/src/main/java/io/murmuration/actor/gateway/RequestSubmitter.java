@@ -8,6 +8,8 @@ import io.murmuration.actor.RequestInbox;
 import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.actor.metrics.GroupRecorder;
+import io.murmuration.actor.metrics.RequestRecorder;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Encodings;
@@ -42,6 +44,7 @@ public final class RequestSubmitter {
     private final Executor callerExecutor;
     private volatile @Nullable String stopped;
     private final IntSupplier featureLevel;
+    private final GroupRecorder recorder;
 
     /**
      * Creates the submitter of a group.
@@ -67,6 +70,7 @@ public final class RequestSubmitter {
         this.settings = settings;
         this.callerExecutor = callerExecutor;
         this.featureLevel = handle.featureLevel();
+        this.recorder = handle.recorder();
         handle.stopped().thenAccept(this::onStop);
     }
 
@@ -79,14 +83,14 @@ public final class RequestSubmitter {
         require(command != null, "The command is null; pass a command object.");
         Class<?> type = SealedTypes.classOf(command);
         if (!commands.contains(type)) {
-            return refused(new NotAppliedException.Unsupported("No fold for " + name(type) + " in group " + group
+            return refuseCommand(new NotAppliedException.Unsupported("No fold for " + name(type) + " in group " + group
                     + "; add .on(" + type.getSimpleName() + ".class, ...)."));
         }
         Encodings encodings;
         try {
             encodings = codec.encodeForLog(command);
         } catch (Codec.CodecException unencodable) {
-            return refused(new NotAppliedException.Unsupported(
+            return refuseCommand(new NotAppliedException.Unsupported(
                     "Command " + name(type) + " cannot be logged: " + unencodable.getMessage()));
         }
         // Choose the encoding before sending: a second attempt in another encoding would overtake later commands.
@@ -116,7 +120,7 @@ public final class RequestSubmitter {
 
     private <R> CompletionStage<R> propose(Encoded command, long askedAt, long deadline) {
         if (command.size() > settings.commandBytesMax()) {
-            return refused(new NotAppliedException.TooLarge(String.format(
+            return refuseCommand(new NotAppliedException.TooLarge(String.format(
                     Locale.ROOT,
                     "Command of %,d bytes exceeds murmuration.command-bytes-max (%,d); split it.",
                     command.size(),
@@ -136,11 +140,11 @@ public final class RequestSubmitter {
             Encodings encodings = codec.encodeForLog(query);
             encoded = Objects.requireNonNullElse(encodings.base(), encodings.exact());
         } catch (Codec.CodecException unencodable) {
-            return refused(new NotAppliedException.Unsupported(
+            return refuseQuery(new NotAppliedException.Unsupported(
                     "Query " + name(query.getClass()) + " cannot be encoded: " + unencodable.getMessage()));
         }
         if (encoded.size() > settings.commandBytesMax()) {
-            return refused(new NotAppliedException.TooLarge(String.format(
+            return refuseQuery(new NotAppliedException.TooLarge(String.format(
                     Locale.ROOT,
                     "Query of %,d bytes exceeds murmuration.command-bytes-max (%,d); make it smaller.",
                     encoded.size(),
@@ -156,9 +160,13 @@ public final class RequestSubmitter {
         return tell(what.apply(call));
     }
 
+    private <T> CompletionStage<T> refuseCommand(MurmurationException failure) {
+        return refused(recorder.asks(), failure);
+    }
+
     /** Fails a query that this node cannot answer. */
     <T> CompletionStage<T> refuseQuery(MurmurationException failure) {
-        return refused(failure);
+        return refused(recorder.reads(false), failure);
     }
 
     /** Why the Gateway has stopped, or null. */
@@ -169,15 +177,29 @@ public final class RequestSubmitter {
 
     /** Sends a request to the Gateway. If the Gateway stops before it processes the request, the stage fails. */
     private <T> CompletionStage<T> tell(GatewayMessage.Asked asked) {
+        RequestRecorder requests = recorderOf(asked);
+        if (requests != null) {
+            requests.observe(asked.outcome(), asked.askedAt());
+        }
         boolean taken = inbox.offer(asked);
         String why = stopped;
         if (!taken) {
-            return refused(why == null ? overloaded() : closed(why));
+            return refused(requests, why == null ? overloaded() : closed(why));
         }
         if (why != null) {
             failUnread(why);
         }
         return asked.outcome().stage();
+    }
+
+    /** Returns null for an admin request, which is not recorded. */
+    private @Nullable RequestRecorder recorderOf(GatewayMessage.Asked asked) {
+        if (asked instanceof GatewayMessage.Ask) {
+            return recorder.asks();
+        } else if (asked instanceof GatewayMessage.Read read) {
+            return recorder.reads(read.local());
+        }
+        return asked instanceof GatewayMessage.Query ? recorder.reads(false) : null;
     }
 
     /**
@@ -212,6 +234,13 @@ public final class RequestSubmitter {
     private NotAppliedException.Closed closed(String why) {
         return new NotAppliedException.Closed("Group " + group
                 + " no longer accepts requests on this node, and this request was not executed: " + why);
+    }
+
+    private static <T> CompletionStage<T> refused(@Nullable RequestRecorder requests, MurmurationException failure) {
+        if (requests != null) {
+            requests.refused(failure);
+        }
+        return refused(failure);
     }
 
     static <T> CompletionStage<T> refused(MurmurationException failure) {

@@ -6,6 +6,8 @@ import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.gateway.Gateway;
 import io.murmuration.actor.gateway.GatewayHandle;
+import io.murmuration.actor.metrics.GroupRecorder;
+import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.transport.InboundRoutes;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.client.Lookup;
@@ -104,7 +106,8 @@ public final class ClientActor {
             CompletableFuture<GatewayHandle> started) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ClientActor actor = new ClientActor(context, timers, group, settings, codec, routes, inbound, contacts);
-            started.complete(new GatewayHandle(actor.gateway, actor.gatewayStopped));
+            GroupRecorder recorder = NodeMetrics.of(context.getSystem()).newRecorder();
+            started.complete(new GatewayHandle(actor.gateway, actor.gatewayStopped, recorder));
             return actor.begin();
         }));
     }

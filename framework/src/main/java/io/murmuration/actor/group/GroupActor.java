@@ -12,6 +12,8 @@ import io.murmuration.actor.gateway.DeletionProgress;
 import io.murmuration.actor.gateway.Gateway;
 import io.murmuration.actor.gateway.GatewayHandle;
 import io.murmuration.actor.gateway.QueryEvaluator;
+import io.murmuration.actor.metrics.GroupRecorder;
+import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.transport.InboundRoutes;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.apply.Diverged;
@@ -95,11 +97,13 @@ public final class GroupActor implements ReplicaActors.Supervisor {
             actor.watch(gateway);
             inbound.open(actor.getSelf(), gateway);
             DeduplicatingLogger logger = new DeduplicatingLogger(actor.getLog(), group.name() + "/" + settings.node());
+            GroupRecorder recorder = NodeMetrics.of(actor.getSystem()).newRecorder();
             GroupActor supervisor = new GroupActor(
-                    new GroupContext(actor, timers, group, settings, codec, routes, inbound, gateway, logger),
+                    new GroupContext(actor, timers, group, settings, codec, routes, inbound, gateway, logger, recorder),
                     mode,
                     deletion);
-            started.complete(new GatewayHandle(gateway, gatewayStopped, supervisor.featureLevel::get, deletion));
+            started.complete(
+                    new GatewayHandle(gateway, gatewayStopped, supervisor.featureLevel::get, deletion, recorder));
             return supervisor.begin();
         }));
     }
@@ -352,6 +356,7 @@ public final class GroupActor implements ReplicaActors.Supervisor {
             staysDown = RestartPolicy.staysDown(cause);
             String reason = staysDown == null ? what : what + " " + staysDown;
             log().error("[{}/{}] replica stops ({})", name, settings.node(), reason);
+            context.recorder().replicaFailed();
             diverged = cause instanceof Diverged;
             if (cause instanceof ForkDetected detected) {
                 pendingHalt = detected.fork();

@@ -4,6 +4,7 @@ import io.murmuration.Group;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.transport.InboundRoutes;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.Codec;
@@ -26,4 +27,5 @@ record GroupContext(
         OutboundRoutes routes,
         InboundRoutes inbound,
         ActorRef<GatewayMessage> gateway,
-        DeduplicatingLogger logger) {}
+        DeduplicatingLogger logger,
+        GroupRecorder recorder) {}

@@ -71,7 +71,8 @@ final class ReplicaActors implements GroupDriver.Host {
     ReplicaActors(GroupContext context, Supervisor supervisor) {
         this.context = context;
         this.supervisor = supervisor;
-        this.store = watch(StoreActor.spawn(context.actor(), context.group().name(), context.settings()));
+        this.store = watch(
+                StoreActor.spawn(context.actor(), context.group().name(), context.settings(), context.recorder()));
     }
 
     /** The running actors, or null until election, log and state machine have started. */
@@ -112,7 +113,9 @@ final class ReplicaActors implements GroupDriver.Host {
                 context.settings(),
                 Recovered.NOTHING,
                 NodeMemoryBudget.of(actor.getSystem()),
-                context.routes());
+                context.routes(),
+                context.recorder());
+        context.recorder().replicaStarts(id.id());
         SnapshotCoder coder = SnapshotCoder.of(replica, context.codec());
         snapshots = watch(SnapshotsActor.spawn(actor, "snapshots-behind", replica, coder));
         snapshots.tell(

@@ -20,6 +20,8 @@ import io.murmuration.actor.group.GroupActor;
 import io.murmuration.actor.group.ReplicaEraser;
 import io.murmuration.actor.group.ReplicaRemoval;
 import io.murmuration.actor.group.StartMode;
+import io.murmuration.actor.metrics.GroupProbe;
+import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.replica.NodeMemoryBudget;
 import io.murmuration.core.model.Codec;
 import java.time.Duration;
@@ -54,6 +56,7 @@ public final class NodeRuntime {
     private final Set<String> startedOnce = ConcurrentHashMap.newKeySet();
 
     private final ActorSystem<?> system;
+    private final NodeMetrics metrics;
     private final ActorRef<NodeActor.Message> actor;
     /** Completed when the ActorSystem has terminated, after which no actor can reply. */
     private final CompletableFuture<?> terminated;
@@ -65,6 +68,7 @@ public final class NodeRuntime {
      */
     public NodeRuntime(ActorSystem<?> system) {
         this.system = system;
+        this.metrics = NodeMetrics.of(system);
         this.actor = system.systemActorOf(
                 NodeActor.create(failed::add), "murmuration", DispatcherSelector.fromConfig(NodeActor.DISPATCHER));
         this.terminated = system.getWhenTerminated().toCompletableFuture();
@@ -108,11 +112,14 @@ public final class NodeRuntime {
                 (routes, inbound) ->
                         GroupActor.create(group, settings, codec, routes, inbound, mode, deletion, gateway),
                 gateway));
+        GatewayHandle handle = await(gateway);
+        Runnable removeMetrics = addToMetrics(group.name(), false, handle);
         Replica<S> replica = new GatewayReplica<>(
-                group.name(), await(gateway), group.machine(), codec, settings, CompletionDispatcher.threads(system));
+                group.name(), handle, group.machine(), codec, settings, CompletionDispatcher.threads(system));
         running.put(group.name(), replica);
         unused = stopped.whenComplete((done, failure) -> {
             running.remove(group.name(), replica);
+            removeMetrics.run();
             deletion.end();
         });
         return replica;
@@ -170,9 +177,22 @@ public final class NodeRuntime {
                 (routes, inbound) -> ClientActor.create(
                         group, settings, codec, routes, inbound, contactsOf(settings, routes::nodes), gateway),
                 gateway));
-        RequestSubmitter submitter = new RequestSubmitter(
-                group, await(gateway), asked, codec, settings, CompletionDispatcher.threads(system));
+        GatewayHandle handle = await(gateway);
+        addToMetrics(group, true, handle);
+        RequestSubmitter submitter =
+                new RequestSubmitter(group, handle, asked, codec, settings, CompletionDispatcher.threads(system));
         return new GatewayClient(group, submitter, settings);
+    }
+
+    /** Returns the action that removes the group's series. */
+    private Runnable addToMetrics(String group, boolean client, GatewayHandle handle) {
+        metrics.add(new GroupProbe(group, client, handle.gateway(), handle.stopped(), handle.recorder()));
+        return metrics.removalOf(group);
+    }
+
+    /** {@return the node's metrics} */
+    public NodeMetrics metrics() {
+        return metrics;
     }
 
     /**
@@ -205,8 +225,10 @@ public final class NodeRuntime {
      */
     public CompletionStage<Void> stop(String group) {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
+        // A group that has failed or cannot stop keeps its series, so that alerts see it.
+        CompletableFuture<Void> removed = stopped.thenRun(metrics.removalOf(group));
         actor.tell(new NodeActor.StopGroup(group, stopped));
-        return CompletableFuture.anyOf(stopped, terminated)
+        return CompletableFuture.anyOf(removed, terminated)
                 .whenCompleteAsync(
                         (done, failure) -> {}, CompletionDispatcher.orInline(CompletionDispatcher.threads(system)))
                 .thenAccept(done -> {});

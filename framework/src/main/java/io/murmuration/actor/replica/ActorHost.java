@@ -12,6 +12,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.transport.OutboundRoutes;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -28,6 +29,7 @@ final class ActorHost implements ReplicaHost {
     private final ReplicaId replica;
     private final OutboundRoutes routes;
     private final ReplicaRefs refs;
+    private final GroupRecorder recorder;
     private final Supplier<Logger> log;
     private final LongSupplier clock;
     private final Consumer<Duration> timer;
@@ -42,6 +44,7 @@ final class ActorHost implements ReplicaHost {
         this.replica = context.replica();
         this.routes = context.routes();
         this.refs = refs;
+        this.recorder = context.recorder();
         this.log = log;
         this.clock = clock;
         this.timer = timer;
@@ -70,6 +73,11 @@ final class ActorHost implements ReplicaHost {
     @Override
     public Logger log() {
         return log.get();
+    }
+
+    @Override
+    public void beforeEffect(Object effect) {
+        recorder.effect(effect);
     }
 
     @Override

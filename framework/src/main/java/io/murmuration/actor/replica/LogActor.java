@@ -4,6 +4,7 @@ import io.murmuration.GroupSettings;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.driver.LogDriver;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.log.Capabilities;
 import io.murmuration.core.log.LogSettings;
 import io.murmuration.core.log.ReplicatedLog;
@@ -57,7 +58,8 @@ public final class LogActor {
                             actor::getLog,
                             System::nanoTime,
                             delay -> timers.startSingleTimer(new LogMessage.Wake(), delay));
-                    return running(new LogDriver(lean.replica(), core, lean.memory(), host));
+                    lean.recorder().commitRecovered(core.commit());
+                    return running(new LogDriver(lean.replica(), core, lean.memory(), host), core, lean.recorder());
                 })
                 .onAnyMessage(early -> Behaviors.same())
                 .build()));
@@ -72,13 +74,14 @@ public final class LogActor {
                 settings.leaseDriftPercent().isPresent() ? "on" : "off");
     }
 
-    private static Behavior<LogMessage> running(LogDriver driver) {
+    private static Behavior<LogMessage> running(LogDriver driver, ReplicatedLog core, GroupRecorder recorder) {
         return Behaviors.receive(
                 (actor, message) -> {
                     if (message instanceof LogMessage.AskStatus ask) {
                         ask.replyTo().tell(driver.status());
                     } else if (!(message instanceof ReplicaRefs)) {
                         driver.receive(message);
+                        recorder.commitIs(core.commit());
                     }
                     return Behaviors.same();
                 },

@@ -3,6 +3,7 @@ package io.murmuration.actor.replica;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.driver.MachineDriver;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.apply.Machine;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -30,19 +31,24 @@ public final class MachineActor {
                     });
                     MachineDriver driver = new MachineDriver(context.replica(), core, context.memory(), host);
                     driver.start();
-                    return running(driver);
+                    return running(driver, core, context.recorder());
                 })
                 .onAnyMessage(early -> Behaviors.same())
                 .build());
     }
 
-    private static Behavior<MachineMessage> running(MachineDriver driver) {
+    private static Behavior<MachineMessage> running(MachineDriver driver, Machine<?> core, GroupRecorder recorder) {
         return Behaviors.receive(
                 (actor, message) -> {
                     if (message instanceof MachineMessage.AskStatus ask) {
                         ask.replyTo().tell(driver.status());
                     } else if (!(message instanceof ReplicaRefs)) {
+                        long before = core.applied().index();
                         driver.receive(message);
+                        // A snapshot moves the index without applying entries.
+                        if (!(message instanceof MachineMessage.Restore)) {
+                            recorder.applied(core.applied().index() - before);
+                        }
                     }
                     return Behaviors.same();
                 },

@@ -3,6 +3,7 @@ package io.murmuration.actor.replica;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
@@ -18,6 +19,7 @@ import java.util.UUID;
  * @param recovered what the Store read from the journal
  * @param memory the budget that all groups of this node share
  * @param routes the routes to other nodes
+ * @param recorder records the group's metrics
  */
 public record ReplicaContext(
         String group,
@@ -26,13 +28,26 @@ public record ReplicaContext(
         GroupSettings settings,
         Recovered recovered,
         MemoryBudget memory,
-        OutboundRoutes routes) {
+        OutboundRoutes routes,
+        GroupRecorder recorder) {
+    /** For a replica without metrics. */
+    public ReplicaContext(
+            String group,
+            UUID id,
+            Peer self,
+            GroupSettings settings,
+            Recovered recovered,
+            MemoryBudget memory,
+            OutboundRoutes routes) {
+        this(group, id, self, settings, recovered, memory, routes, GroupRecorder.disabled());
+    }
+
     public ReplicaId replica() {
         return new ReplicaId(group, id, self);
     }
 
     /** Returns a copy with other journal content. */
     public ReplicaContext with(Recovered other) {
-        return new ReplicaContext(group, id, self, settings, other, memory, routes);
+        return new ReplicaContext(group, id, self, settings, other, memory, routes, recorder);
     }
 }

@@ -67,7 +67,11 @@ final class SnapshotFinder {
         background.run(
                 () -> {
                     SnapshotsMessage.Stored stored = decoded(index, found.snapshot());
-                    return () -> answer.accept(stored);
+                    return () -> {
+                        context.recorder()
+                                .snapshotRecovered(index, found.metadata().timestamp());
+                        answer.accept(stored);
+                    };
                 },
                 why -> () -> {
                     String skipReason =

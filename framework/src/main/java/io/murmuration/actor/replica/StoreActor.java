@@ -5,6 +5,7 @@ import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.dispatch.FatalErrorGuard;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.JournalPrefix;
 import io.murmuration.core.model.LastBallot;
@@ -48,11 +49,13 @@ public final class StoreActor {
     private final String group;
     private final GroupSettings settings;
     private final ActorRef<GroupMessage> parent;
+    private final GroupRecorder recorder;
 
-    private StoreActor(String group, GroupSettings settings, ActorRef<GroupMessage> parent) {
+    private StoreActor(String group, GroupSettings settings, ActorRef<GroupMessage> parent, GroupRecorder recorder) {
         this.group = group;
         this.settings = settings;
         this.parent = parent;
+        this.recorder = recorder;
     }
 
     /**
@@ -62,11 +65,12 @@ public final class StoreActor {
      * @param parent the group actor's context
      * @param group the group's name
      * @param settings the group's settings
+     * @param recorder receives the duration of each write
      * @return the new actor
      */
     public static ActorRef<StoreMessage> spawn(
-            ActorContext<GroupMessage> parent, String group, GroupSettings settings) {
-        StoreActor store = new StoreActor(group, settings, parent.getSelf());
+            ActorContext<GroupMessage> parent, String group, GroupSettings settings, GroupRecorder recorder) {
+        StoreActor store = new StoreActor(group, settings, parent.getSelf(), recorder);
         Props props = Props.create(Writer.class, store::started).withDispatcher(settings.dispatcher());
         return Adapter.toTyped(Adapter.actorOf(parent, props, "store"));
     }
@@ -107,6 +111,7 @@ public final class StoreActor {
         /** Once this write is durable, the records up to this sequence number can be deleted; 0 for none. */
         private final long obsoleteUpTo;
 
+        private final long submittedAt = System.nanoTime();
         private int durable;
 
         InFlight(
@@ -272,6 +277,7 @@ public final class StoreActor {
         private void acknowledge() {
             while (!inFlight.isEmpty() && inFlight.element().isDurable()) {
                 InFlight durable = inFlight.remove();
+                recorder.journalWritten(System.nanoTime() - durable.submittedAt);
                 delete(durable.obsoleteUpTo);
                 durable.owner.tell(new StoreMessage.Written(durable.write.owner(), durable.write.sequence()));
             }

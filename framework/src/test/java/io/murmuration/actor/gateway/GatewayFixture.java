@@ -12,6 +12,7 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.transport.RemoteSender;
 import io.murmuration.core.model.ClientRpc;
@@ -192,14 +193,20 @@ public final class GatewayFixture {
 
     GatewayReplica<Long> faceOf(ActorRef<GatewayMessage> some) {
         Executor elsewhere = CompletionDispatcher.threads(kit.system());
-        return new GatewayReplica<>("bank", new GatewayHandle(some, stopped), MACHINE, codec, settings, elsewhere);
+        return new GatewayReplica<>(
+                "bank",
+                new GatewayHandle(some, stopped, GroupRecorder.disabled()),
+                MACHINE,
+                codec,
+                settings,
+                elsewhere);
     }
 
     /** The Gateway's API on a node without a replica. */
     GatewayClient client() {
         RequestSubmitter submitter = new RequestSubmitter(
                 "bank",
-                new GatewayHandle(gateway, stopped),
+                new GatewayHandle(gateway, stopped, GroupRecorder.disabled()),
                 MACHINE.commands(),
                 codec,
                 settings,

@@ -15,6 +15,7 @@ import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.StoreMessage.Owner;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -130,7 +131,8 @@ class StoreActorTest {
     private ActorRef<StoreMessage> started(String journal, String snapshots) {
         TestProbe<ActorRef<StoreMessage>> spawned = KIT.createTestProbe();
         Behavior<GroupMessage> behavior = Behaviors.setup(actor -> {
-            ActorRef<StoreMessage> store = StoreActor.spawn(actor, group, settings(journal, snapshots));
+            ActorRef<StoreMessage> store =
+                    StoreActor.spawn(actor, group, settings(journal, snapshots), GroupRecorder.disabled());
             actor.watch(store);
             spawned.ref().tell(store);
             return Behaviors.receive(GroupMessage.class)

@@ -1,0 +1,128 @@
+package io.murmuration.actor.metrics;
+
+import io.murmuration.Finding;
+import io.murmuration.actor.StatusReplies;
+import io.murmuration.core.client.ClientView;
+import io.murmuration.core.election.View;
+import io.murmuration.core.log.LogView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the samples of a node's groups into gauges. Totals and maxima cover all groups, so that alerts miss none. Only
+ * a limited number of replicas get series of their own. A value that an actor has not reported is left out, because 0
+ * would look like a lost log.
+ */
+final class GroupGauges {
+    /** Always exported, so that alerts and graphs see 0 instead of no series. */
+    private static final List<String> USUAL_ROLES = List.of("leader", "follower");
+
+    /** The order by name is the same on all nodes, so they tend to export the same groups. */
+    private static final Comparator<GroupSample> MOST_SERIOUS_FIRST = Comparator.comparing(
+                    GroupGauges::worstFinding, Comparator.nullsLast(Comparator.<Finding.Kind>naturalOrder()))
+            .thenComparing(GroupSample::group);
+
+    private GroupGauges() {}
+
+    static GaugeValues of(List<GroupSample> samples, int groupsMax) {
+        GaugeValues gauges = zeros();
+        List<GroupSample> replicas = new ArrayList<>();
+        for (GroupSample sample : samples) {
+            addGateway(gauges, sample);
+            if (sample.client()) {
+                gauges.add(Metric.CLIENTS, 1);
+            } else {
+                addToNode(gauges, sample);
+                replicas.add(sample);
+            }
+        }
+        gauges.add(Metric.REPLICAS_OMITTED, Math.max(0, replicas.size() - groupsMax));
+        replicas.stream().sorted(MOST_SERIOUS_FIRST).limit(groupsMax).forEach(sample -> addOwn(gauges, sample));
+        return gauges;
+    }
+
+    private static Finding.@Nullable Kind worstFinding(GroupSample sample) {
+        return sample.findings().stream().min(Comparator.naturalOrder()).orElse(null);
+    }
+
+    private static GaugeValues zeros() {
+        GaugeValues gauges = new GaugeValues();
+        USUAL_ROLES.forEach(role -> gauges.add(Metric.REPLICAS, 0, "role", role));
+        for (Finding.Kind kind : Finding.Kind.values()) {
+            gauges.add(Metric.REPLICAS_WITH_FINDING, 0, "kind", Metric.label(kind));
+        }
+        gauges.add(Metric.CLIENTS, 0);
+        gauges.add(Metric.PENDING_COMMANDS, 0);
+        gauges.add(Metric.QUEUE_BYTES, 0, "queue", "gateway");
+        gauges.add(Metric.QUEUE_BYTES, 0, "queue", "proposals");
+        gauges.add(Metric.MAX_APPLY_LAG_ENTRIES, 0);
+        gauges.add(Metric.MAX_LOG_USAGE_RATIO, 0);
+        return gauges;
+    }
+
+    private static void addGateway(GaugeValues gauges, GroupSample sample) {
+        ClientView gateway = sample.replies() == null ? null : sample.replies().gateway();
+        if (gateway != null) {
+            gauges.add(Metric.PENDING_COMMANDS, gateway.open());
+            gauges.add(Metric.QUEUE_BYTES, (double) gateway.bytes(), "queue", "gateway");
+        }
+    }
+
+    private static void addToNode(GaugeValues gauges, GroupSample sample) {
+        gauges.add(Metric.REPLICAS, 1, "role", sample.role());
+        sample.findings().stream()
+                .distinct()
+                .forEach(kind -> gauges.add(Metric.REPLICAS_WITH_FINDING, 1, "kind", Metric.label(kind)));
+        sample.snapshotAgeMillis().ifPresent(age -> gauges.max(Metric.MAX_SNAPSHOT_AGE_SECONDS, age / 1e3));
+        StatusReplies replies = sample.replies();
+        if (replies == null || replies.log() == null) {
+            return;
+        }
+        LogView log = replies.log();
+        gauges.add(Metric.QUEUE_BYTES, (double) log.room().queued(), "queue", "proposals");
+        gauges.max(
+                Metric.MAX_LOG_USAGE_RATIO,
+                (double) log.room().bytes() / Math.max(1, log.room().bytesMax()));
+        log.matched()
+                .forEach((follower, match) ->
+                        gauges.max(Metric.MAX_FOLLOWER_LAG_ENTRIES, lag(log, match), "follower", follower));
+        if (replies.machine() != null) {
+            gauges.max(Metric.MAX_APPLY_LAG_ENTRIES, (double)
+                    (log.commit() - replies.machine().applied()));
+        }
+    }
+
+    private static void addOwn(GaugeValues gauges, GroupSample sample) {
+        String group = sample.group();
+        gauges.add(Metric.ROLE, 1, "group", group, "role", sample.role());
+        sample.findings().forEach(kind -> gauges.add(Metric.FINDINGS, 1, "group", group, "kind", Metric.label(kind)));
+        sample.snapshotAgeMillis().ifPresent(age -> gauges.add(Metric.SNAPSHOT_AGE_SECONDS, age / 1e3, "group", group));
+        StatusReplies replies = sample.replies();
+        View election = replies == null ? null : replies.election();
+        gauges.add(Metric.HAS_LEADER, election == null || election.leader() == null ? 0 : 1, "group", group);
+        if (election != null) {
+            gauges.add(Metric.TERM, (double) election.term(), "group", group);
+        }
+        if (replies != null && replies.machine() != null) {
+            gauges.add(Metric.APPLIED_INDEX, (double) replies.machine().applied(), "group", group);
+        }
+        if (replies != null && replies.log() != null) {
+            addOwnLog(gauges, group, replies.log());
+        }
+    }
+
+    private static void addOwnLog(GaugeValues gauges, String group, LogView log) {
+        gauges.add(Metric.COMMIT_INDEX, (double) log.commit(), "group", group);
+        gauges.add(Metric.LOG_BYTES, (double) log.room().bytes(), "group", group);
+        gauges.add(Metric.SNAPSHOT_INDEX, (double) log.snapshot(), "group", group);
+        log.matched()
+                .forEach((follower, match) ->
+                        gauges.add(Metric.FOLLOWER_LAG_ENTRIES, lag(log, match), "group", group, "follower", follower));
+    }
+
+    private static double lag(LogView leader, long match) {
+        return (double) Math.max(0, leader.last().index() - match);
+    }
+}

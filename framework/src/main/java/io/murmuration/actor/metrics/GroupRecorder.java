@@ -1,0 +1,119 @@
+package io.murmuration.actor.metrics;
+
+import io.murmuration.core.election.Effect.Became;
+import io.murmuration.core.election.Effect.LeaderIs;
+import io.murmuration.core.election.Role;
+import io.murmuration.core.snapshot.Effect.Install;
+import io.murmuration.core.snapshot.Effect.TakeEnded;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds the events of one group to its node's counters. It outlives the restarts of the replica, so that a commit or a
+ * leader that the replica learns again is not counted again. Each field has one writing actor at a time.
+ */
+public final class GroupRecorder {
+    private final NodeRecorder node;
+    private @Nullable UUID groupId;
+    private long commitCounted;
+    private long leaderTermCounted;
+    private volatile @Nullable StoredSnapshot snapshot;
+
+    private record StoredSnapshot(long index, long storedAtMillis) {}
+
+    GroupRecorder(NodeRecorder node) {
+        this.node = node;
+    }
+
+    /** {@return a recorder that records nothing} */
+    public static GroupRecorder disabled() {
+        return new GroupRecorder(new NodeRecorder(false));
+    }
+
+    public RequestRecorder asks() {
+        return node.asks;
+    }
+
+    public RequestRecorder reads(boolean local) {
+        return local ? node.localReads : node.linearizableReads;
+    }
+
+    /** Called before each run of the replica. A deleted group may return under its name, with a new id and log. */
+    public void replicaStarts(UUID id) {
+        if (!id.equals(groupId)) {
+            groupId = id;
+            commitCounted = 0;
+            leaderTermCounted = 0;
+        }
+        snapshot = null;
+    }
+
+    public void replicaFailed() {
+        node.replicaFailures.increment();
+    }
+
+    /** Sets the index from which commits are counted. */
+    public void commitRecovered(long index) {
+        commitCounted = Math.max(commitCounted, index);
+    }
+
+    public void commitIs(long index) {
+        if (node.enabled && index > commitCounted) {
+            node.committed.add(index - commitCounted);
+            commitCounted = index;
+        }
+    }
+
+    public void applied(long entries) {
+        if (node.enabled && entries > 0) {
+            node.applied.add(entries);
+        }
+    }
+
+    public void journalWritten(long nanos) {
+        node.journalWrites.record(nanos);
+    }
+
+    /** The replica starts from this snapshot, which was stored at the given wall-clock time. */
+    public void snapshotRecovered(long index, long storedAtMillis) {
+        snapshot = new StoredSnapshot(index, storedAtMillis);
+    }
+
+    /** Counts the effects of the cores that stand for an event, and ignores all others. */
+    public void effect(Object effect) {
+        if (!node.enabled) {
+            return;
+        }
+        if (effect instanceof Became became && became.role() == Role.CANDIDATE) {
+            node.elections.increment();
+        } else if (effect instanceof LeaderIs news && news.leader() != null && news.term() > leaderTermCounted) {
+            node.leaderChanges.add(leaderTermCounted == 0 ? 0 : 1);
+            leaderTermCounted = news.term();
+        } else if (effect instanceof TakeEnded ended && !ended.ok()) {
+            node.snapshotsFailed.increment();
+        } else if (effect instanceof TakeEnded ended) {
+            snapshotStored(ended.index(), node.snapshotsTaken);
+        } else if (effect instanceof Install install) {
+            snapshotStored(install.last().index(), node.snapshotsReceived);
+        }
+    }
+
+    /** A snapshot that is not newer than the stored one has been discarded. */
+    private void snapshotStored(long index, LongAdder counter) {
+        StoredSnapshot newest = snapshot;
+        if (newest == null || index > newest.index()) {
+            snapshot = new StoredSnapshot(index, System.currentTimeMillis());
+            counter.increment();
+        }
+    }
+
+    /** The age of the newest snapshot, or empty if there is none. */
+    OptionalLong snapshotAgeMillis() {
+        StoredSnapshot newest = snapshot;
+        return newest == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.max(0, System.currentTimeMillis() - newest.storedAtMillis()));
+    }
+}

@@ -1,0 +1,69 @@
+package io.murmuration.actor.metrics;
+
+import java.util.Locale;
+
+/**
+ * The names and descriptions of all meters. A name ends with its unit, so that it is the same in every registry;
+ * Prometheus adds {@code _total} to counters and {@code _seconds} to timers.
+ */
+enum Metric {
+    // Counters and timers of the node
+    ASKS("Commands submitted on this node, by outcome."),
+    READS("Reads and queries submitted on this node, by outcome."),
+    ASK_DURATION("Time from submitting a command to its outcome."),
+    READ_DURATION("Time from submitting a read or query to its outcome."),
+    ENTRIES_COMMITTED("Advance of the commit indexes of this node's replicas."),
+    ENTRIES_APPLIED("Log entries that this node's replicas have applied."),
+    ELECTIONS("Elections that this node's replicas have started."),
+    LEADER_CHANGES("Leaders of new terms that this node's replicas have seen, after each one's first."),
+    REPLICA_FAILURES("Times that a replica on this node has stopped because of an error."),
+    SNAPSHOTS("Snapshots that this node has taken, received or failed to take."),
+    JOURNAL_WRITE_DURATION("Time until a replica's write is durable, including its wait in the journal's queue."),
+    FSYNC_DURATION("Duration of the embedded journal's fsyncs."),
+
+    // Gauges of the node
+    REPLICAS("Replicas on this node, by role."),
+    REPLICAS_WITH_FINDING("Replicas on this node for which explain() reports a finding of this kind."),
+    REPLICAS_OMITTED("Replicas without series of their own, because of murmuration.metrics.groups-max."),
+    CLIENTS("Groups for which this node has a client and no replica."),
+    PENDING_COMMANDS("Commands submitted on this node that wait for their outcome."),
+    QUEUE_BYTES("Size of the commands or writes that wait in a queue."),
+    MAX_FOLLOWER_LAG_ENTRIES("The follower's largest lag in any group that this node leads."),
+    MAX_APPLY_LAG_ENTRIES("The most committed entries that any replica on this node has yet to apply."),
+    MAX_LOG_USAGE_RATIO("Size of the fullest log on this node, as a fraction of its limit."),
+    MAX_SNAPSHOT_AGE_SECONDS("The largest snapshot age of any replica on this node."),
+    DISK_USED_BYTES("Size of the files in the data directory."),
+    DISK_FREE_BYTES("Space available on the data directory's file system."),
+    DISK_CAPACITY_BYTES("Size of the data directory's file system."),
+
+    // Gauges of a group
+    ROLE("1 for the replica's current role."),
+    TERM("The replica's current term."),
+    HAS_LEADER("1 if the replica knows a leader, otherwise 0."),
+    FINDINGS("Findings of this kind that explain() reports for the replica."),
+    COMMIT_INDEX("The replica's commit index."),
+    APPLIED_INDEX("The last index that the replica has applied."),
+    LOG_BYTES("Size of the replica's log in memory."),
+    SNAPSHOT_INDEX("The last index in the replica's newest snapshot, or 0."),
+    SNAPSHOT_AGE_SECONDS("Time since the replica stored its newest snapshot."),
+    FOLLOWER_LAG_ENTRIES("Entries of the leader's log that the follower has not acknowledged.");
+
+    private final String description;
+
+    Metric(String description) {
+        this.description = description;
+    }
+
+    String meterName() {
+        return "murmuration." + label(this).replace('_', '.');
+    }
+
+    String description() {
+        return description;
+    }
+
+    /** A constant's name as a label value, such as {@code no_leader}. */
+    static String label(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+}

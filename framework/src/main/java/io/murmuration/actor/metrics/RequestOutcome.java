@@ -1,0 +1,51 @@
+package io.murmuration.actor.metrics;
+
+import io.murmuration.NotAppliedException;
+import io.murmuration.OutcomeUnknownException;
+import org.jspecify.annotations.Nullable;
+
+/** How a request ended, named after the exception that its caller received. */
+enum RequestOutcome {
+    OK,
+    REJECTED,
+    NO_LEADER,
+    SESSION_ENDED,
+    UNKNOWN,
+    REPLY_LOST,
+    /** A read function or query threw. */
+    FAILED,
+    OVERLOADED,
+    TOO_LARGE,
+    UNSUPPORTED,
+    CLOSED;
+
+    static RequestOutcome of(@Nullable Throwable failure) {
+        if (failure == null) {
+            return OK;
+        } else if (failure instanceof NotAppliedException.Rejected) {
+            return REJECTED;
+        } else if (failure instanceof NotAppliedException.NoLeader) {
+            return NO_LEADER;
+        } else if (failure instanceof NotAppliedException.SessionEnded) {
+            return SESSION_ENDED;
+        } else if (failure instanceof OutcomeUnknownException.ReplyLost) {
+            return REPLY_LOST;
+        } else if (failure instanceof OutcomeUnknownException) {
+            return UNKNOWN;
+        } else if (failure instanceof NotAppliedException.Overloaded) {
+            return OVERLOADED;
+        } else if (failure instanceof NotAppliedException.TooLarge) {
+            return TOO_LARGE;
+        } else if (failure instanceof NotAppliedException.Unsupported) {
+            return UNSUPPORTED;
+        } else if (failure instanceof NotAppliedException.Closed) {
+            return CLOSED;
+        }
+        return FAILED;
+    }
+
+    /** Refusals usually take no time, and timing them would make an overloaded node look fast. */
+    boolean isRefusal() {
+        return this == OVERLOADED || this == TOO_LARGE || this == UNSUPPORTED || this == CLOSED;
+    }
+}
