@@ -63,10 +63,12 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
                 delay -> timers.startSingleTimer(new ElectionMessage.Wake(), delay));
         ElectionDriver driver = new ElectionDriver(context.replica(), core, group.electionTimeout(), host, this);
         driver.start();
+        PrioritySuspension suspension = PrioritySuspension.of(actor.getSystem());
         return Behaviors.receiveMessage(message -> {
             if (message instanceof ElectionMessage.AskStatus ask) {
                 ask.replyTo().tell(driver.status());
             } else if (!(message instanceof ReplicaRefs)) {
+                core.suspendPriority(suspension.covers(context.group()));
                 driver.receive(message);
             }
             return Behaviors.same();

@@ -226,6 +226,15 @@ public final class Election {
     }
 
     /**
+     * Makes this node's priority count as 0 from the next heartbeat on, or restores it.
+     *
+     * @param suspended whether the node is drained
+     */
+    public void suspendPriority(boolean suspended) {
+        state.prioritySuspended = suspended;
+    }
+
+    /**
      * Begins a graceful shutdown. A leader transfers leadership. This node still votes, but no longer campaigns.
      *
      * @param now the monotonic clock in nanoseconds

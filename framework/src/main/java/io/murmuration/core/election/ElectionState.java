@@ -33,6 +33,8 @@ final class ElectionState {
     boolean mayStand;
     /** Whether this node is shutting down. It no longer campaigns, and reports itself unfit to be a successor. */
     boolean retiring;
+    /** Whether this node is drained, so that its priority counts as 0. */
+    boolean prioritySuspended;
 
     private List<Effect> effects = new ArrayList<>();
     private Role toldRole = Role.FOLLOWER;
@@ -50,6 +52,10 @@ final class ElectionState {
 
     long term() {
         return ballots.term();
+    }
+
+    int priority() {
+        return prioritySuspended ? 0 : settings.priority();
     }
 
     void emit(Effect effect) {

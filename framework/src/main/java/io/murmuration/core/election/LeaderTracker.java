@@ -238,7 +238,7 @@ final class LeaderTracker {
                 state.stalls.last(),
                 state.stalls.applied(),
                 !state.retiring && state.stalls.healthy(now),
-                state.settings.priority(),
+                state.priority(),
                 dozing != null);
     }
 

@@ -274,7 +274,7 @@ final class Leadership {
                 && said.healthy()
                 && said.last().equals(last)
                 && said.applied() == state.stalls.applied()
-                && (said.priority() <= state.settings.priority() || !state.members.votes(peer));
+                && (said.priority() <= state.priority() || !state.members.votes(peer));
     }
 
     private static boolean dozes(FollowerContact follower) {

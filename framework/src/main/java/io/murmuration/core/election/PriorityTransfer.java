@@ -39,8 +39,8 @@ final class PriorityTransfer {
             caughtUpIndex = nextCaughtUpIndex;
             nextCaughtUpIndex = state.stalls.last().index();
         }
-        Peer preferred = SuccessorRule.preferred(state.settings.priority(), caughtUpIndex, heard)
-                .orElse(null);
+        Peer preferred =
+                SuccessorRule.preferred(state.priority(), caughtUpIndex, heard).orElse(null);
         if (preferred == null || !preferred.equals(steady)) {
             steady = preferred;
             since = now;

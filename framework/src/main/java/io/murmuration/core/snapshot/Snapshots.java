@@ -302,8 +302,9 @@ public final class Snapshots {
         return out.take();
     }
 
-    /** Handles a local request to take a snapshot. */
+    /** Handles a local request to take a snapshot. A failure that is reported afterwards is a new one. */
     public List<Effect> requested() {
+        failure = null;
         out.emit(new Effect.TakeNow());
         return out.take();
     }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.election.Beats.Says;
 import io.murmuration.core.model.Ballot;
+import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.ElectionRpc.CampaignNow;
 import io.murmuration.core.model.ElectionRpc.Heartbeat;
 import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
@@ -354,6 +355,24 @@ final class TransferCoordinatorTest {
                         new Says(N3, END, 9, true, 4));
 
         assertThat(passed.only(Effect.HandOver.class)).isEmpty();
+    }
+
+    @Test
+    void suspendedPriorityIsReportedAsZeroUntilItIsRestored() {
+        Rig follower = Rig.following(THREE, 1, END, new ElectionSettings(T, 5, OptionalInt.empty()));
+
+        follower.election.suspendPriority(true);
+        assertThat(reportedPriorities(follower, 2)).containsExactly(0);
+
+        follower.election.suspendPriority(false);
+        assertThat(reportedPriorities(follower, 3)).containsExactly(5);
+    }
+
+    private static List<Integer> reportedPriorities(Rig follower, long round) {
+        return follower.receives(N2, new ElectionRpc.Heartbeat(1, round)).stream()
+                .filter(Effect.Send.class::isInstance)
+                .map(effect -> ((ElectionRpc.HeartbeatReply) ((Effect.Send) effect).message()).priority())
+                .toList();
     }
 
     @Test
