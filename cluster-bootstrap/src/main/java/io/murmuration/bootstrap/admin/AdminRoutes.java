@@ -1,0 +1,167 @@
+package io.murmuration.bootstrap.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.management.AdminAccess;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.Allow;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.PathMatchers;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.management.javadsl.ManagementRouteProvider;
+import org.apache.pekko.management.javadsl.ManagementRouteProviderSettings;
+import org.apache.pekko.stream.Materializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the admin API below {@code /murmuration} on the management port. A GET changes nothing, and every other method
+ * needs admin credentials. Thread-safe.
+ *
+ * @since 0.1.0
+ */
+public final class AdminRoutes implements ManagementRouteProvider {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);
+    private static final Set<String> ROOTS = Set.of("groups", "explain", "drain", "undrain", "operations", "backups");
+    private static final Duration WAIT_MAX = Duration.ofSeconds(10);
+    private static final Duration DOWNLOAD_STALL_TIMEOUT = Duration.ofSeconds(30);
+
+    private final ExtendedActorSystem system;
+    private final LocalNode node;
+    private final Operations operations;
+    private final Backups backups;
+    private final Duration waitMax;
+
+    /**
+     * Creates the routes. Called by Pekko Management.
+     *
+     * @param system the node's ActorSystem
+     */
+    public AdminRoutes(ExtendedActorSystem system) {
+        this.system = system;
+        this.node = new LocalNode(system);
+        this.operations = new Operations(system);
+        this.backups = new Backups(system, DOWNLOAD_STALL_TIMEOUT);
+        ServerSettings.Timeouts timeouts = ServerSettings.create(system).getTimeouts();
+        this.waitMax = Stream.of(timeouts.requestTimeout(), timeouts.idleTimeout())
+                .filter(timeout -> timeout.isFinite() && timeout.toMillis() > 0)
+                .map(timeout -> Duration.ofMillis(timeout.toMillis() / 2))
+                .reduce(WAIT_MAX, BinaryOperator.minBy(Comparator.<Duration>naturalOrder()));
+    }
+
+    @Override
+    public Route routes(ManagementRouteProviderSettings settings) {
+        AdminAccess access = AdminAccess.of(system.settings().config());
+        return Directives.pathPrefix(
+                "murmuration",
+                () -> Directives.pathPrefix(
+                        PathMatchers.segments(),
+                        path -> path.isEmpty() || !ROOTS.contains(path.get(0))
+                                ? Directives.reject()
+                                : Directives.extractRequest(request -> route(access, request, path))));
+    }
+
+    private Route route(AdminAccess access, HttpRequest request, List<String> path) {
+        Supplier<Route> served = () -> Directives.completeWithFuture(CompletableFuture.completedStage(request)
+                .thenCompose(same -> serve(request, path))
+                .exceptionally(failure -> ApiException.of(failure).response()));
+        // The result of an operation may name a backup.
+        boolean open = request.method().equals(HttpMethods.GET) && !path.get(0).equals("operations");
+        return open ? served.get() : access.requireAdmin(served);
+    }
+
+    private CompletionStage<HttpResponse> serve(HttpRequest request, List<String> path) {
+        String subject = path.size() > 1 ? path.get(1) : "";
+        String action = String.join("/", path.subList(Math.min(2, path.size()), path.size()));
+        String pattern = path.get(0) + (path.size() > 1 ? "/*" : "") + (action.isEmpty() ? "" : "/" + action);
+        return switch (pattern) {
+            case "groups" -> get(request, () -> node.report(node::status));
+            case "explain" -> get(request, () -> node.report(node::explain));
+            case "groups/*" -> get(request, () -> node.status(node.replica(subject)));
+            case "groups/*/explain" -> get(request, () -> node.explain(node.replica(subject)));
+            case "operations/*" -> only(HttpMethods.GET, request, () -> operations.await(subject, waitOf(request)));
+            case "backups/*" -> post(request, body -> CompletableFuture.completedStage(backups.download(subject)));
+            case "drain" -> start(request, body -> Drain.start(system, node, body));
+            case "undrain" -> post(request, this::undrain);
+            default -> {
+                if (!path.get(0).equals("groups") || !GroupActions.ALL.contains(action)) {
+                    throw new ApiException(
+                            404,
+                            "unknown_route",
+                            "This node has no route " + request.getUri().getPathString() + ".");
+                }
+                yield start(
+                        request,
+                        body -> new GroupActions(
+                                        node, backups, node.replica(subject), new Deadline(system, body.timeout()))
+                                .start(action, body));
+            }
+        };
+    }
+
+    private CompletionStage<HttpResponse> undrain(RequestBody body) {
+        body.allowing();
+        node.suspension().resumeAll();
+        return CompletableFuture.completedStage(
+                Documents.response(200, Documents.object().put("node", node.name())));
+    }
+
+    private static CompletionStage<HttpResponse> get(HttpRequest request, Supplier<CompletionStage<ObjectNode>> read) {
+        return only(HttpMethods.GET, request, () -> read.get().thenApply(json -> Documents.response(200, json)));
+    }
+
+    private CompletionStage<HttpResponse> start(HttpRequest request, Function<RequestBody, Operations.Work> work) {
+        Duration wait = waitOf(request);
+        return post(request, body -> operations.await(operations.start(() -> work.apply(body)), wait));
+    }
+
+    private CompletionStage<HttpResponse> post(
+            HttpRequest request, Function<RequestBody, CompletionStage<HttpResponse>> handler) {
+        return only(
+                HttpMethods.POST,
+                request,
+                () -> RequestBody.read(request, Materializer.matFromSystem(system))
+                        .thenCompose(body -> {
+                            LOG.info(
+                                    "[{}] admin request path={} body={}",
+                                    node.name(),
+                                    request.getUri().getPathString(),
+                                    body);
+                            return handler.apply(body);
+                        }));
+    }
+
+    private static CompletionStage<HttpResponse> only(
+            HttpMethod method, HttpRequest request, Supplier<CompletionStage<HttpResponse>> handler) {
+        if (request.method().equals(method)) {
+            return handler.get();
+        }
+        return CompletableFuture.completedStage(
+                new ApiException(405, "bad_request", "This route takes only " + method.value() + ".")
+                        .response()
+                        .addHeader(Allow.create(method)));
+    }
+
+    private Duration waitOf(HttpRequest request) {
+        String seconds = request.getUri().query().getOrElse("wait", Long.toString(WAIT_MAX.toSeconds()));
+        if (!seconds.matches("[0-9]{1,9}")) {
+            throw ApiException.badRequest("wait is \"" + seconds + "\"; it must be a whole number of seconds.");
+        }
+        return Collections.min(List.of(waitMax, Duration.ofSeconds(Long.parseLong(seconds))));
+    }
+}

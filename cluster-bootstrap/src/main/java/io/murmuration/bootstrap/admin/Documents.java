@@ -1,0 +1,101 @@
+package io.murmuration.bootstrap.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.Explanation;
+import io.murmuration.Finding;
+import io.murmuration.MembersView;
+import io.murmuration.StateComparison;
+import io.murmuration.Status;
+import java.util.List;
+import java.util.TreeMap;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/** Builds the JSON of the admin API. Later versions may add keys, but never change the meaning of one. */
+final class Documents {
+    private Documents() {}
+
+    static ObjectNode object() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    static HttpResponse response(int code, JsonNode body) {
+        return HttpResponse.create()
+                .withStatus(code)
+                .addHeader(RawHeader.create("Cache-Control", "no-store"))
+                .addHeader(RawHeader.create("X-Content-Type-Options", "nosniff"))
+                .withEntity(ContentTypes.APPLICATION_JSON, body + "\n");
+    }
+
+    /** The rule of {@code /ready}. */
+    static boolean isHealthy(Status status) {
+        return status.leader() != null && status.why() == null;
+    }
+
+    static ObjectNode status(Status status) {
+        ObjectNode json = object().put("group", status.group())
+                .put("groupId", status.groupId())
+                .put("node", status.node())
+                .put("healthy", isHealthy(status))
+                .put("why", status.why())
+                .put("role", status.role())
+                .put("term", status.term())
+                .put("leader", status.leader())
+                .put("last", status.last())
+                .put("durable", status.durable())
+                .put("commit", status.commit())
+                .put("applied", status.applied())
+                .put("snapshot", status.snapshot())
+                .put("logBytes", status.logBytes())
+                .put("featureLevel", status.featureLevel())
+                .put("change", status.change());
+        json.set("members", array(status.members()));
+        json.set("outgoing", array(status.outgoing()));
+        json.set("learners", array(status.learners()));
+        new TreeMap<>(status.matched()).forEach(json.putObject("matched")::put);
+        return json;
+    }
+
+    static ObjectNode explanation(Explanation explanation) {
+        ObjectNode json = object().put("group", explanation.group())
+                .put("node", explanation.node())
+                .put("healthy", explanation.well())
+                .put("summary", explanation.summary());
+        ArrayNode findings = json.putArray("findings");
+        for (Finding finding : explanation.findings()) {
+            findings.addObject()
+                    .put("kind", finding.kind().name())
+                    .put("about", finding.about())
+                    .put("sentence", finding.sentence());
+        }
+        return json;
+    }
+
+    static ObjectNode members(String group, MembersView members) {
+        ObjectNode json = object().put("group", group);
+        json.set("voters", array(members.voters()));
+        json.set("outgoing", array(members.outgoing()));
+        json.set("learners", array(members.learners()));
+        return json;
+    }
+
+    static ObjectNode comparison(StateComparison comparison) {
+        ObjectNode json = object().put("group", comparison.group())
+                .put("index", comparison.index())
+                .put("consistent", comparison.consistent());
+        json.set("differing", array(comparison.differing()));
+        comparison.hashes().forEach(json.putObject("hashes")::put);
+        comparison.unanswered().forEach(json.putObject("unanswered")::put);
+        return json;
+    }
+
+    private static ArrayNode array(List<String> names) {
+        ArrayNode array = JsonNodeFactory.instance.arrayNode();
+        names.forEach(array::add);
+        return array;
+    }
+}

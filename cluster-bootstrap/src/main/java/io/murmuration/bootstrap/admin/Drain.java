@@ -1,0 +1,132 @@
+package io.murmuration.bootstrap.admin;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.Replica;
+import io.murmuration.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * Moves leaderships off this node, in rounds that are one election timeout apart. Only a round that moves nothing ends
+ * the drain, and never the first: a transfer to this node may have begun before its priority was suspended.
+ */
+final class Drain {
+    private static final int TRANSFERS_MAX = 16;
+    /** A decline can be transient, for example right after an election. */
+    private static final int FRUITLESS_ROUNDS_MAX = 3;
+    /** In election timeouts. A successor that is far behind must not keep the other groups waiting. */
+    private static final int TRANSFER_TIMEOUTS = 20;
+
+    private final ActorSystem system;
+    private final LocalNode node;
+    private final Supplier<List<Replica<?>>> replicas;
+    private final Deadline deadline;
+    /** The new leader, by group. */
+    private final Map<String, String> moved = new ConcurrentSkipListMap<>();
+    /** Why the last attempt failed, by group. */
+    private final Map<String, String> failures = new ConcurrentHashMap<>();
+
+    private Drain(ActorSystem system, LocalNode node, Supplier<List<Replica<?>>> replicas, Deadline deadline) {
+        this.system = system;
+        this.node = node;
+        this.replicas = replicas;
+        this.deadline = deadline;
+    }
+
+    /** Drains the group that the body names, or all groups. */
+    static Operations.Work start(ActorSystem system, LocalNode node, RequestBody body) {
+        Deadline deadline = new Deadline(system, body.allowing("group").timeout());
+        Replica<?> only = body.optionalName("group").map(node::replica).orElse(null);
+        if (only == null) {
+            node.suspension().suspendAll();
+        } else {
+            node.suspension().suspend(only.group());
+        }
+        Drain drain = new Drain(system, node, () -> only == null ? node.replicas() : List.of(only), deadline);
+        return new Operations.Work(
+                drain.round(true, 0),
+                () -> CompletableFuture.completedStage("Leaderships moved so far: " + drain.moved.size() + "."));
+    }
+
+    private record Held(Replica<?> replica, Status status) {
+        /** A candidate is about to lead, and a stalled replica may be leading. */
+        boolean mayLead() {
+            return Set.of("leader", "candidate", "stalled").contains(status.role());
+        }
+
+        boolean isOnlyVoter() {
+            return status.members().equals(List.of(status.node()));
+        }
+    }
+
+    private CompletionStage<ObjectNode> round(boolean first, int fruitless) {
+        return held().thenCompose(held -> {
+            boolean stuck = fruitless >= FRUITLESS_ROUNDS_MAX
+                    || held.stream().allMatch(each -> each.isOnlyVoter() && failures.containsKey(groupOf(each)));
+            if (!first && (stuck || deadline.isOver())) {
+                return CompletableFuture.completedStage(result(held));
+            }
+            return Source.from(held)
+                    .mapAsyncUnordered(TRANSFERS_MAX, this::move)
+                    .runWith(Sink.fold(false, (any, one) -> any || one), system)
+                    .thenCompose(any -> Patterns.after(
+                            node.electionTimeout(), system, () -> round(false, any ? 0 : fruitless + 1)));
+        });
+    }
+
+    private static String groupOf(Held held) {
+        return held.replica().group();
+    }
+
+    private CompletionStage<List<Held>> held() {
+        return LocalNode.all(replicas.get().stream()
+                        .map(replica -> replica.status().thenApply(status -> new Held(replica, status)))
+                        .toList())
+                .thenApply(all -> all.stream().filter(Held::mayLead).toList());
+    }
+
+    private CompletionStage<Boolean> move(Held held) {
+        if (!held.status().role().equals("leader") || deadline.isOver()) {
+            return CompletableFuture.completedStage(false);
+        }
+        Deadline own = deadline.atMost(node.electionTimeout().multipliedBy(TRANSFER_TIMEOUTS));
+        return LeaderTransfer.away(held.replica(), held.status(), own).handle((leader, failure) -> {
+            if (failure != null) {
+                failures.put(
+                        groupOf(held),
+                        String.valueOf(ApiException.unwrap(failure).getMessage()));
+                return false;
+            }
+            failures.remove(groupOf(held));
+            moved.put(groupOf(held), leader);
+            return true;
+        });
+    }
+
+    private ObjectNode result(List<Held> held) {
+        ObjectNode json = Documents.object().put("node", node.name()).put("complete", held.isEmpty());
+        ArrayNode movedJson = json.putArray("moved");
+        ArrayNode remaining = json.putArray("remaining");
+        for (Held each : held) {
+            moved.remove(groupOf(each));
+            String why = Objects.requireNonNullElse(
+                    each.status().why(), "Its leadership was not moved in time. Drain the node again.");
+            remaining.addObject().put("group", groupOf(each)).put("why", failures.getOrDefault(groupOf(each), why));
+        }
+        moved.forEach(
+                (group, leader) -> movedJson.addObject().put("group", group).put("leader", leader));
+        return json;
+    }
+}

@@ -1,0 +1,228 @@
+package io.murmuration.bootstrap.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.Finding;
+import io.murmuration.MembersView;
+import io.murmuration.Murmuration;
+import io.murmuration.Replica;
+import io.murmuration.Status;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** Carries out one admin request on one replica. */
+final class GroupActions {
+    /** The actions, as their paths below the group. */
+    static final List<String> ALL = List.of(
+            "members/add",
+            "members/remove",
+            "members/replace",
+            "members/set",
+            "transfer",
+            "snapshot",
+            "verify",
+            "backup",
+            "reseed",
+            "erase",
+            "delete");
+
+    /** In election timeouts: a group without a leader for this long needs an operator, not a longer wait. */
+    private static final int LEADERLESS_TIMEOUTS = 20;
+
+    private static final Duration LEADERLESS_MIN = Duration.ofSeconds(10);
+    /** How long a replica may take to react to a reseed, which has no acknowledgement. */
+    private static final Duration RESEED_START = Duration.ofSeconds(2);
+
+    private static final Set<String> VOTING_ROLES = Set.of("leader", "follower", "candidate", "pre-candidate");
+
+    private final LocalNode node;
+    private final Backups backups;
+    private final Replica<?> replica;
+    private final Deadline deadline;
+
+    GroupActions(LocalNode node, Backups backups, Replica<?> replica, Deadline deadline) {
+        this.node = node;
+        this.backups = backups;
+        this.replica = replica;
+        this.deadline = deadline;
+    }
+
+    /** Validates the body and starts one of {@link #ALL}. */
+    Operations.Work start(String action, RequestBody body) {
+        return switch (action) {
+            case "members/add" -> change(body.allowing("nodes").names("nodes"), replica.members()::add);
+            case "members/remove" -> change(body.allowing("nodes").names("nodes"), replica.members()::remove);
+            case "members/set" -> change(body.allowing("nodes").names("nodes"), replica.members()::set);
+            case "members/replace" -> change(body.allowing("node").name("node"), replica.members()::replace);
+            case "transfer" -> work(transfer(body.allowing("to").optionalName("to")), "Transferring leadership.");
+            case "erase" -> work(erase(body.allowing("force").flag("force")), "Erasing the replica.");
+            default -> {
+                body.allowing();
+                yield startWithoutFields(action);
+            }
+        };
+    }
+
+    private Operations.Work startWithoutFields(String action) {
+        return switch (action) {
+            case "snapshot" -> work(snapshot(), "Writing the snapshot.");
+            case "reseed" -> work(reseed(), "Fetching another member's state.");
+            case "verify" ->
+                work(
+                        replica.verify(deadline.remaining()).thenApply(Documents::comparison),
+                        "Waiting for the members to hash their states.");
+            case "backup" ->
+                work(
+                        backups.take(() -> withLeader(status -> replica.backup(deadline.remaining()))),
+                        "Encoding the state.");
+            case "delete" ->
+                work(
+                        withLeader(status -> replica.deleteGroup(deadline.remaining()))
+                                .thenApply(done -> result()),
+                        "Deleting the group.");
+            default -> throw new IllegalArgumentException("There is no action " + action + ".");
+        };
+    }
+
+    /** The progress is the replica's problem, if it has one. */
+    private Operations.Work work(CompletionStage<ObjectNode> result, String activity) {
+        return new Operations.Work(
+                result, () -> replica.status().thenApply(status -> Objects.requireNonNullElse(status.why(), activity)));
+    }
+
+    private ObjectNode result() {
+        return Documents.object().put("group", replica.group()).put("node", node.name());
+    }
+
+    /** Sends no request while this voter knows no leader, so that the outcome is definite and comes early. */
+    private <T> CompletionStage<T> withLeader(Function<Status, CompletionStage<T>> request) {
+        Duration limit =
+                Collections.max(List.of(LEADERLESS_MIN, node.electionTimeout().multipliedBy(LEADERLESS_TIMEOUTS)));
+        return deadline.atMost(limit)
+                .poll(replica::status, status -> !isLeaderless(status))
+                .thenCompose(status -> {
+                    if (isLeaderless(status)) {
+                        throw noLeader(status);
+                    }
+                    return request.apply(status);
+                });
+    }
+
+    /** A replica in any other role never knows a leader, but may still forward requests. */
+    private static boolean isLeaderless(Status status) {
+        return status.leader() == null && VOTING_ROLES.contains(status.role());
+    }
+
+    private static ApiException noLeader(Status status) {
+        return ApiException.noLeader("Nothing was done, because " + status.node() + " knows no leader of group "
+                + status.group() + ". " + Objects.requireNonNullElse(status.why(), ""));
+    }
+
+    private <T> Operations.Work change(T nodes, BiFunction<T, Duration, CompletionStage<MembersView>> request) {
+        return new Operations.Work(
+                withLeader(status -> request.apply(nodes, deadline.remaining()))
+                        .thenApply(members -> Documents.members(replica.group(), members)),
+                () -> replica.status().thenApply(GroupActions::changeProgress));
+    }
+
+    private static String changeProgress(Status status) {
+        if (status.change() != null) {
+            return status.change();
+        }
+        return Objects.requireNonNullElse(
+                status.why(),
+                "Waiting for the leader, " + status.leader() + "; voters " + status.members() + ", learners "
+                        + status.learners() + ".");
+    }
+
+    private CompletionStage<ObjectNode> transfer(Optional<String> to) {
+        return withLeader(status -> {
+                    if (to.isPresent()) {
+                        return replica.transferLeadership(to.get(), deadline.remaining())
+                                .thenApply(members -> to.get());
+                    }
+                    if (status.leader() == null) {
+                        throw noLeader(status);
+                    }
+                    return LeaderTransfer.away(replica, status, deadline);
+                })
+                .thenApply(leader ->
+                        Documents.object().put("group", replica.group()).put("leader", leader));
+    }
+
+    /** Unlike the status, the read never reports index 0 for a replica that is down or stalled. */
+    private CompletionStage<ObjectNode> snapshot() {
+        return replica.readLocal(state -> true)
+                .thenCompose(applied -> {
+                    replica.requestSnapshot();
+                    return deadline.poll(() -> snapshotAtLeast(applied.index()), OptionalLong::isPresent);
+                })
+                .thenApply(index -> result().put(
+                                "index",
+                                index.orElseThrow(() -> ApiException.outcomeUnknown("The snapshot is not durable yet,"
+                                        + " and the node continues to write it. Check the status later."))));
+    }
+
+    private CompletionStage<OptionalLong> snapshotAtLeast(long index) {
+        return replica.status().thenCombine(replica.explain(), (status, explanation) -> {
+            if (status.snapshot() >= index) {
+                return OptionalLong.of(status.snapshot());
+            }
+            for (Finding finding : explanation.findings()) {
+                if (finding.kind() == Finding.Kind.SNAPSHOT_FAILED
+                        || status.role().equals("stopped")) {
+                    throw ApiException.failed(finding.sentence());
+                }
+            }
+            return OptionalLong.empty();
+        });
+    }
+
+    private CompletionStage<ObjectNode> reseed() {
+        return replica.status()
+                .thenCompose(before -> {
+                    requireReseedable(before);
+                    replica.reseed();
+                    return deadline.atMost(RESEED_START).poll(replica::status, status -> !Documents.isHealthy(status));
+                })
+                .thenCompose(begun -> deadline.poll(replica::status, Documents::isHealthy))
+                .thenApply(status -> {
+                    if (!Documents.isHealthy(status)) {
+                        throw ApiException.outcomeUnknown("The replica is not healthy yet. " + status.why());
+                    }
+                    return result().put("applied", status.applied());
+                });
+    }
+
+    private static void requireReseedable(Status status) {
+        boolean votes = VOTING_ROLES.contains(status.role());
+        if (votes && status.learners().isEmpty() && status.members().equals(List.of(status.node()))) {
+            throw ApiException.declined(status.node() + " is the only member of group " + status.group()
+                    + ", so there is no other state to fetch. Nothing was changed.");
+        }
+        if (Set.of("forked", "duplicate", "waiting", "founding").contains(status.role())) {
+            throw ApiException.declined(
+                    "A replica in the role " + status.role() + " cannot be reseeded. " + status.why());
+        }
+    }
+
+    private CompletionStage<ObjectNode> erase(boolean force) {
+        Murmuration murmuration = node.murmuration();
+        return (force ? murmuration.forceRemoveReplica(replica.group()) : murmuration.removeReplica(replica.group()))
+                .handle((done, failure) -> {
+                    if (failure == null) {
+                        return result();
+                    }
+                    throw ApiException.unwrap(failure) instanceof IllegalStateException refused
+                            ? ApiException.declined(String.valueOf(refused.getMessage()))
+                            : ApiException.of(failure);
+                });
+    }
+}

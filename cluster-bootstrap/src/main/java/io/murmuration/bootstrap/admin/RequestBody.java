@@ -1,0 +1,139 @@
+package io.murmuration.bootstrap.admin;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.murmuration.Membership;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
+import org.apache.pekko.stream.Materializer;
+
+/** The JSON body of an admin request. Parsing is strict, so that a misspelled field is not taken as missing. */
+final class RequestBody {
+    private static final int BYTES_MAX = 64 << 10;
+    private static final long READ_MILLIS = 10_000;
+    private static final String TIMEOUT = "timeoutMillis";
+    private static final long TIMEOUT_MILLIS_MAX = Duration.ofDays(1).toMillis();
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    private final JsonNode fields;
+
+    private RequestBody(JsonNode fields) {
+        this.fields = fields;
+    }
+
+    /**
+     * Requires the JSON media type even without a body. A browser sends that type to another site only after a CORS
+     * preflight, so a web page cannot make use of an operator's client certificate.
+     */
+    static CompletionStage<RequestBody> read(HttpRequest request, Materializer materializer) {
+        if (!request.entity().getContentType().mediaType().equals(MediaTypes.APPLICATION_JSON)) {
+            throw new ApiException(415, "bad_request", "Send admin requests with Content-Type: application/json.");
+        }
+        return request.entity()
+                .withSizeLimit(BYTES_MAX)
+                .toStrict(READ_MILLIS, materializer)
+                .handle((entity, failure) -> {
+                    if (failure != null) {
+                        throw unreadable(ApiException.unwrap(failure));
+                    }
+                    return parse(entity.getData().utf8String());
+                });
+    }
+
+    private static ApiException unreadable(Throwable cause) {
+        return cause instanceof EntityStreamSizeException
+                ? new ApiException(413, "bad_request", "The request body exceeds " + BYTES_MAX + " bytes.")
+                : ApiException.badRequest("The request body could not be read: " + cause.getMessage());
+    }
+
+    private static RequestBody parse(String text) {
+        try {
+            JsonNode fields = text.isBlank() ? Documents.object() : MAPPER.readTree(text);
+            if (!fields.isObject()) {
+                throw ApiException.badRequest("The request body must be a JSON object.");
+            }
+            return new RequestBody(fields);
+        } catch (JsonProcessingException e) {
+            throw ApiException.badRequest("The request body is not valid JSON: " + e.getOriginalMessage());
+        }
+    }
+
+    /** Throws if there is a field other than these and the timeout. */
+    RequestBody allowing(String... names) {
+        List<String> known = Stream.concat(Stream.of(names), Stream.of(TIMEOUT)).toList();
+        fields.fieldNames().forEachRemaining(name -> {
+            if (!known.contains(name)) {
+                throw ApiException.badRequest("\"" + name + "\" is not a field of this request; use " + known + ".");
+            }
+        });
+        return this;
+    }
+
+    Duration timeout() {
+        JsonNode value = fields.path(TIMEOUT);
+        if (value.isMissingNode()) {
+            return Membership.PATIENCE;
+        }
+        long millis = value.isIntegralNumber() && value.canConvertToLong() ? value.longValue() : 0;
+        if (millis < 1 || millis > TIMEOUT_MILLIS_MAX) {
+            throw wrong(TIMEOUT, "an integer from 1 to " + TIMEOUT_MILLIS_MAX);
+        }
+        return Duration.ofMillis(millis);
+    }
+
+    Optional<String> optionalName(String field) {
+        return fields.has(field) ? Optional.of(name(field)) : Optional.empty();
+    }
+
+    String name(String field) {
+        if (!isName(fields.path(field))) {
+            throw wrong(field, "a name");
+        }
+        return fields.path(field).textValue();
+    }
+
+    List<String> names(String field) {
+        JsonNode value = fields.path(field);
+        if (!value.isArray() || value.isEmpty() || !value.valueStream().allMatch(RequestBody::isName)) {
+            throw wrong(field, "an array of one or more node names");
+        }
+        return value.valueStream().map(JsonNode::textValue).toList();
+    }
+
+    boolean flag(String field) {
+        if (fields.has(field) && !fields.path(field).isBoolean()) {
+            throw wrong(field, "true or false");
+        }
+        return fields.path(field).asBoolean();
+    }
+
+    /** Names end up in the logs of all members, so they must not be able to forge lines. */
+    private static boolean isName(JsonNode value) {
+        return value.isTextual()
+                && !value.textValue().isBlank()
+                && value.textValue().chars().noneMatch(Character::isISOControl);
+    }
+
+    private ApiException wrong(String field, String expected) {
+        return ApiException.badRequest("\"" + field + "\" is " + (fields.has(field) ? fields.get(field) : "missing")
+                + "; it must be " + expected + ".");
+    }
+
+    @Override
+    public String toString() {
+        return fields.toString();
+    }
+}
