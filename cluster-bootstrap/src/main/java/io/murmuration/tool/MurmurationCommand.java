@@ -28,6 +28,17 @@ import picocli.CommandLine.Spec;
         version = "Murmuration 0.1.0",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
+            StatusCommand.class,
+            ExplainCommand.class,
+            MembersCommand.class,
+            TransferCommand.class,
+            SnapshotCommand.class,
+            DrainCommand.class,
+            VerifyCommand.class,
+            ReseedCommand.class,
+            EraseCommand.class,
+            DeleteGroupCommand.class,
+            BackupCommand.class,
             JournalCommand.class,
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -103,7 +114,8 @@ public final class MurmurationCommand implements Runnable {
                 line.getParent() == null || line.getMixins().values().stream().anyMatch(Output.class::isInstance);
         if (supported && arguments.contains("--json")) {
             line.getOut()
-                    .println(Output.printable(Output.object().put("error", code).put("message", message)));
+                    .println(Output.printable(
+                            Output.object().put("error", message).put("code", code)));
         }
     }
 

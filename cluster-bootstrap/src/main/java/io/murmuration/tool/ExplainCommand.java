@@ -1,0 +1,36 @@
+package io.murmuration.tool;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** The {@code murmuration explain} command. */
+@Command(
+        name = "explain",
+        description = "Says what is wrong with each group on the given nodes, and what to do. Exits with 1 if there is"
+                + " a finding. Only the leader reports on the other members.")
+final class ExplainCommand extends HealthCommand {
+    @Override
+    ObjectNode fetch(NodeClient node, Duration limit) {
+        return report(node, true, limit);
+    }
+
+    @Override
+    void print(List<JsonNode> groups) {
+        for (JsonNode group : groups) {
+            String verdict = group.path("healthy").asBoolean() ? " No problems were found on this node." : "";
+            output.line("%s: %s%s", label(group), group.path("summary").asText(), verdict);
+        }
+    }
+
+    @Override
+    Stream<String> problems(JsonNode group) {
+        return group.path("findings")
+                .valueStream()
+                .map(finding -> finding.path("kind").asText() + ": "
+                        + finding.path("sentence").asText());
+    }
+}

@@ -1,0 +1,96 @@
+package io.murmuration.tool;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** Collects a report from each node, once or until all are healthy. */
+abstract class HealthCommand extends RemoteCommand {
+    private static final Duration RETRY = Duration.ofMillis(250);
+
+    @Option(names = "--wait", description = "Wait until all is healthy, by default for up to 5m.")
+    private boolean wait;
+
+    /** Fetches one node's report; see {@link #report}. */
+    abstract ObjectNode fetch(NodeClient node, Duration limit);
+
+    /** Prints the groups of all nodes as text. */
+    abstract void print(List<JsonNode> groups);
+
+    /** A sentence on each problem of a group, or none. */
+    abstract Stream<String> problems(JsonNode group);
+
+    @Override
+    final Duration defaultTimeout() {
+        return wait ? Duration.ofMinutes(5) : STATUS_TIMEOUT;
+    }
+
+    @Override
+    public final Integer call() {
+        List<NodeClient> nodes = connection.open();
+        while (true) {
+            List<CommandException> failures = new ArrayList<>();
+            List<ObjectNode> reports =
+                    nodes.stream().map(node -> reportOrError(node, failures)).toList();
+            boolean healthy =
+                    reports.stream().allMatch(report -> report.path("healthy").asBoolean());
+            if (healthy || !wait || elapsed().plus(RETRY).compareTo(timeout()) >= 0) {
+                if (failures.size() == nodes.size()) {
+                    throw combined(failures);
+                }
+                return finish(reports, healthy);
+            }
+            progress("Waiting: "
+                    + reports.stream().flatMap(this::allProblems).findFirst().orElse("a node is not healthy."));
+            pause(RETRY);
+        }
+    }
+
+    private ObjectNode reportOrError(NodeClient node, List<CommandException> failures) {
+        ObjectNode json = Output.object().put("url", node.url());
+        try {
+            return json.setAll(fetch(node, wait ? statusTimeout() : timeout()));
+        } catch (CommandException failure) {
+            // Waiting does not fix wrong credentials or arguments.
+            if (failure.exitCode() == ExitCodes.UNAUTHORIZED || failure.code().equals("unusable")) {
+                throw failure;
+            }
+            failures.add(failure);
+            return json.put("healthy", false).put("error", failure.getMessage()).put("code", failure.code());
+        }
+    }
+
+    private int finish(List<ObjectNode> reports, boolean healthy) {
+        print(reports.stream()
+                .flatMap(report -> report.path("groups").valueStream())
+                .sorted(Comparator.comparing(group -> group.path("group").asText()))
+                .toList());
+        reports.stream().flatMap(this::allProblems).forEach(problem -> output.line("%s", problem));
+        ObjectNode json = Output.object().put("healthy", healthy);
+        json.putArray("nodes").addAll(reports);
+        output.document(json);
+        return healthy ? ExitCodes.FINE : ExitCodes.PROBLEM;
+    }
+
+    private Stream<String> allProblems(ObjectNode report) {
+        if (report.has("error")) {
+            return Stream.of(report.path("error").asText());
+        }
+        Stream<String> own = Stream.ofNullable(report.path("why").textValue())
+                .map(why -> report.path("node").asText() + ": " + why);
+        return Stream.concat(
+                own,
+                report.path("groups")
+                        .valueStream()
+                        .flatMap(group -> problems(group).map(problem -> label(group) + ": " + problem)));
+    }
+
+    static String label(JsonNode group) {
+        return group.path("group").asText() + "/" + group.path("node").asText();
+    }
+}

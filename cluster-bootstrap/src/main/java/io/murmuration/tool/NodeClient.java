@@ -1,0 +1,188 @@
+package io.murmuration.tool;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** Makes requests to one node's admin API, and turns every failure into a {@link CommandException}. */
+final class NodeClient {
+    private static final int RESPONSE_BYTES_MAX = 16 << 20;
+    private static final Duration DOWNLOAD_STALL_TIMEOUT = Duration.ofSeconds(30);
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+
+    private final HttpClient http;
+    private final URI url;
+    private final @Nullable String token;
+
+    NodeClient(HttpClient http, URI url, @Nullable String token) {
+        this.http = http;
+        this.url = url;
+        this.token = token;
+    }
+
+    String url() {
+        return url.toString();
+    }
+
+    /** The path is relative to {@code /murmuration/}. */
+    ObjectNode get(String path, Duration timeout) {
+        return exchange(request(path).build(), timeout);
+    }
+
+    ObjectNode post(String path, ObjectNode body, Duration timeout) {
+        return exchange(postRequest(path, body), timeout);
+    }
+
+    /** Streams the response into an existing file, and reports the size of that file every second. */
+    void download(String path, Path file, Duration timeout, LongConsumer progress) {
+        BodyHandler<byte[]> handler = head -> head.statusCode() == 200
+                ? BodySubscribers.mapping(BodySubscribers.ofFile(file, StandardOpenOption.WRITE), done -> new byte[0])
+                : bounded();
+        CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(postRequest(path, Output.object()), handler);
+        long began = System.nanoTime();
+        long grewAt = began;
+        long size = 0;
+        Optional<HttpResponse<byte[]>> response = await(pending, Duration.ofSeconds(1));
+        while (response.isEmpty()) {
+            long now = System.nanoTime();
+            long before = size;
+            size = file.toFile().length();
+            grewAt = size > before ? now : grewAt;
+            if (now - grewAt > DOWNLOAD_STALL_TIMEOUT.toNanos() || now - began > timeout.toNanos()) {
+                pending.cancel(true);
+                throw unreachable("the download stalled or exceeded --timeout, after " + size + " bytes");
+            }
+            progress.accept(size);
+            response = await(pending, Duration.ofSeconds(1));
+        }
+        if (response.get().statusCode() != 200) {
+            throw error(response.get().statusCode(), parse(response.get().body()));
+        }
+    }
+
+    private HttpRequest.Builder request(String path) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + "/murmuration/" + path));
+        return token == null ? request : request.header("Authorization", "Bearer " + token);
+    }
+
+    private HttpRequest postRequest(String path, ObjectNode body) {
+        return request(path)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(body.toString()))
+                .build();
+    }
+
+    private ObjectNode exchange(HttpRequest request, Duration timeout) {
+        CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(request, head -> bounded());
+        HttpResponse<byte[]> response = await(pending, timeout).orElseThrow(() -> {
+            pending.cancel(true);
+            return unreachable("no response within " + timeout.toMillis() + " ms");
+        });
+        JsonNode body = parse(response.body());
+        if ((response.statusCode() == 200 || response.statusCode() == 202) && body instanceof ObjectNode result) {
+            return result;
+        }
+        throw error(response.statusCode(), body);
+    }
+
+    /** Cuts a longer body off, which leaves it unparsable. */
+    private static BodySubscriber<byte[]> bounded() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        return BodySubscribers.mapping(
+                BodySubscribers.ofByteArrayConsumer(chunk -> chunk.ifPresent(
+                        part -> bytes.write(part, 0, Math.min(part.length, RESPONSE_BYTES_MAX - bytes.size())))),
+                done -> bytes.toByteArray());
+    }
+
+    private static JsonNode parse(byte[] body) {
+        try {
+            return MAPPER.readTree(body);
+        } catch (IOException notJson) {
+            return MAPPER.missingNode();
+        }
+    }
+
+    private <T> Optional<T> await(CompletableFuture<T> pending, Duration timeout) {
+        try {
+            return Optional.of(pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (TimeoutException late) {
+            return Optional.empty();
+        } catch (ExecutionException failed) {
+            throw unreachable(describe(failed));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unreachable("interrupted");
+        }
+    }
+
+    /** The JDK's client wraps its failures several times, and many have no message. */
+    private String describe(Throwable failure) {
+        String what = String.valueOf(failure.getCause());
+        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof SSLException) {
+                return "TLS failed: " + cause.getMessage() + "; check that the node uses TLS, that --tls-ca names its"
+                        + " CA, and that its certificate lists " + url.getHost();
+            } else if (cause instanceof UnresolvedAddressException) {
+                return "the host name does not resolve";
+            } else if (cause instanceof HttpConnectTimeoutException) {
+                return "the connection timed out";
+            } else if (cause instanceof ConnectException) {
+                what = "cannot connect; check that the node is running, and that this is its management port";
+            } else if (String.valueOf(cause.getMessage()).contains("header parser received no bytes")) {
+                return "the connection was closed without a response"
+                        + (url.getScheme().equals("http") ? "; if the node uses TLS, write https://" : "");
+            }
+        }
+        return what;
+    }
+
+    private CommandException unreachable(String why) {
+        return new CommandException(ExitCodes.UNREACHABLE, "unreachable", url + ": " + why + ".");
+    }
+
+    /** The URL answers, but not as a node does. */
+    CommandException notAdminApi(String evidence) {
+        return unreachable("this is not Murmuration's admin API (" + evidence + "); use the management port, by default"
+                + " 7626, of a node whose build has that API");
+    }
+
+    private CommandException error(int status, JsonNode body) {
+        String message = body.path("error").asText("HTTP " + status + ".");
+        if (status == 401 || status == 403) {
+            return new CommandException(ExitCodes.UNAUTHORIZED, "unauthorized", url + ": " + message);
+        }
+        if (!body.path("code").isTextual() || status < 400) {
+            return notAdminApi("HTTP " + status);
+        }
+        String code = body.path("code").textValue();
+        int exitCode = switch (code) {
+            case "bad_request", "unknown_group", "unknown_route" -> ExitCodes.UNUSABLE;
+            case "outcome_unknown", "unknown_operation" -> ExitCodes.UNKNOWN_OUTCOME;
+            default -> ExitCodes.PROBLEM;
+        };
+        return new CommandException(exitCode, code, message);
+    }
+}

@@ -1,0 +1,47 @@
+package io.murmuration.tool;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** The {@code murmuration status} command. */
+@Command(
+        name = "status",
+        description = "Shows the role, leader and progress of each replica on the given nodes. Exits with 1 unless all"
+                + " are healthy.")
+final class StatusCommand extends HealthCommand {
+    @Override
+    ObjectNode fetch(NodeClient node, Duration limit) {
+        return report(node, false, limit);
+    }
+
+    @Override
+    void print(List<JsonNode> groups) {
+        List<String> fields = List.of("group", "node", "role", "term", "leader", "commit", "applied", "snapshot");
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(Stream.concat(fields.stream(), Stream.of("voters", "health"))
+                .map(field -> field.toUpperCase(Locale.ROOT))
+                .toList());
+        for (JsonNode group : groups) {
+            List<String> row = new ArrayList<>();
+            fields.forEach(field -> row.add(group.path(field).asText("-")));
+            row.add(names(group.path("members")));
+            row.add((group.path("healthy").asBoolean() ? "ok" : "problem")
+                    + (group.path("drained").asBoolean() ? ",drained" : ""));
+            rows.add(row);
+        }
+        output.table(rows);
+    }
+
+    @Override
+    Stream<String> problems(JsonNode group) {
+        return group.path("healthy").asBoolean()
+                ? Stream.empty()
+                : Stream.of(group.path("why").asText("No leader is known."));
+    }
+}
