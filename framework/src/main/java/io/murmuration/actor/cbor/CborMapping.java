@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes and reads the values of one declared type for {@code murmuration-cbor}. Thread-safe. */
 public final class CborMapping {
 
+    private final JavaType type;
     private final String manifest;
     private final Map<WriteMode, ObjectWriter> writers = new EnumMap<>(WriteMode.class);
     private final ObjectReader reader;
@@ -48,6 +49,7 @@ public final class CborMapping {
      * @param sorting that mapper with {@link SortedModule} as well
      */
     CborMapping(JavaType type, ObjectMapper plain, ObjectMapper tagged, ObjectMapper sorting) {
+        this.type = type;
         // Interned like the manifests that are read, so that a lookup compares no characters.
         manifest = type.toCanonical().intern();
         ObjectWriter writer = tagged.writerFor(type);
@@ -64,6 +66,10 @@ public final class CborMapping {
         plainReader = PlainRecordReader.of(tagged, type);
         plainWriter = PlainRecordWriter.of(tagged, type);
         orderMayVary = IterationOrder.mayVary(plain, type);
+    }
+
+    public JavaType type() {
+        return type;
     }
 
     public String manifest() {

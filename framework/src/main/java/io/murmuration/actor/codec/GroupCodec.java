@@ -10,10 +10,13 @@ import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.actor.cbor.CborTags;
 import io.murmuration.actor.cbor.Difference;
 import io.murmuration.actor.cbor.EscapingGenerator;
+import io.murmuration.actor.cbor.HashedParts;
 import io.murmuration.actor.cbor.Mutability;
 import io.murmuration.actor.cbor.SealedTypes;
+import io.murmuration.actor.cbor.ValueHasher;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.Encodings;
@@ -29,9 +32,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -390,6 +395,28 @@ public class GroupCodec implements Codec {
         } catch (IOException e) {
             throw new CodecException(
                     "A " + value.getClass().getName() + " cannot be encoded in canonical form: " + e.getMessage(), e);
+        }
+    }
+
+    /** A state with its own Pekko serializer is represented by its bytes, unless hash order could show in them. */
+    @Override
+    public byte[] hashState(Object state, BooleanSupplier cancelled) {
+        ValueEncoder encoder = encoder(state, true);
+        HashedParts parts = new HashedParts(cbor.mapper());
+        try {
+            if (encoder instanceof BoundEncoder own && !parts.mayHoldHashOrder(state.getClass())) {
+                return new Digest()
+                        .text(Serializers.manifestFor(own.serializer(), state))
+                        .bytes(own.serializer().toBinary(state))
+                        .finish();
+            }
+            JavaType declared =
+                    encoder instanceof CborEncoder form ? form.form().type() : TypeFactory.unknownType();
+            return ValueHasher.hash(state, declared, parts, cancelled);
+        } catch (IllegalArgumentException e) {
+            throw new CodecException(String.valueOf(e.getMessage()), e);
+        } catch (StackOverflowError e) {
+            throw new CodecException("it is nested too deeply or has a cycle. Mark back references transient.", e);
         }
     }
 

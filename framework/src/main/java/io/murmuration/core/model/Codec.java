@@ -1,6 +1,7 @@
 package io.murmuration.core.model;
 
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes an application's commands, replies and states. Thread-safe. */
@@ -192,6 +193,19 @@ public interface Codec {
      */
     default byte[] canonical(Object value, Encoded encoded) {
         return encoded.bytes();
+    }
+
+    /**
+     * Hashes a state, which may be large. Equal states have equal hashes in every JVM, whether or not they were
+     * restored from a snapshot.
+     *
+     * @param state a state that no thread modifies during the call
+     * @param cancelled polled during the call, which may throw anything once this is true
+     * @return the hash
+     * @throws CodecException if a part of the state cannot be read
+     */
+    default byte[] hashState(Object state, BooleanSupplier cancelled) {
+        return new Digest().bytes(canonical(state, encode(state))).finish();
     }
 
     /**

@@ -1,0 +1,194 @@
+package io.murmuration.actor.cbor;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which parts of an object {@link ValueHasher} reads. A record or bean is read field by field. A class with its
+ * own serializer is represented by that serializer's output, unless it may hold a map or set, whose order would show in
+ * the output; then its fields are read too. Caches one layout per type of the state. Not thread-safe.
+ */
+public final class HashedParts {
+    private static final JavaType UNKNOWN = TypeFactory.unknownType();
+
+    private final ObjectMapper mapper;
+    private final Map<Key, Layout> layouts = new HashMap<>();
+
+    record Part(String name, JavaType type, Function<Object, @Nullable Object> getter) {}
+
+    /**
+     * How objects of a class are hashed.
+     *
+     * @param name the class, or empty if equal values may have different classes
+     * @param parts sorted by name; null if the serializer's output is hashed
+     * @param identified whether the objects are encoded with ids, so that they may form cycles
+     */
+    record Layout(String name, @Nullable List<Part> parts, boolean identified) {}
+
+    private record Key(JavaType declared, Class<?> type) {}
+
+    public HashedParts(ObjectMapper mapper) {
+        this.mapper = mapper;
+    }
+
+    /** Whether a serializer's output for this class may depend on the order of a hash collection. */
+    public boolean mayHoldHashOrder(Class<?> type) {
+        return mayHoldHashOrder(mapper.constructType(type), new HashSet<>());
+    }
+
+    private boolean mayHoldHashOrder(JavaType type, Set<Class<?>> visited) {
+        Class<?> raw = type.getRawClass();
+        if (type.isArrayType() || type.isReferenceType() || type.isTypeOrSubTypeOf(List.class)) {
+            return type.getContentType() == null || mayHoldHashOrder(type.getContentType(), visited);
+        }
+        if (type.isContainerType() || raw == Object.class || raw == Iterable.class || raw == Map.Entry.class) {
+            return true;
+        }
+        if (raw.isEnum() || InstanceFields.isJdk(raw) || isProtobuf(raw) || !visited.add(raw)) {
+            return false;
+        }
+        return type.isAbstract() || fieldsOf(type).stream().anyMatch(field -> mayHoldHashOrder(field.type(), visited));
+    }
+
+    /** A type argument of a declared type, or {@code Object} if it is unknown. */
+    JavaType argument(JavaType declared, Class<?> generic, int position) {
+        JavaType found = declared.findSuperType(generic);
+        return found == null ? UNKNOWN : found.containedTypeOrUnknown(position);
+    }
+
+    Layout of(JavaType declared, Class<?> type) {
+        return layouts.computeIfAbsent(new Key(declared, type), this::layout);
+    }
+
+    private Layout layout(Key key) {
+        Class<?> raw = key.type();
+        if (raw == Object.class || raw.isHidden()) {
+            // A lock or a lambda. The name of a lambda's class differs between JVMs.
+            return new Layout("", List.of(), false);
+        }
+        JsonSerializer<?> serializer = isProtobuf(raw) ? null : serializerOf(raw);
+        if (InstanceFields.isJdk(raw)) {
+            if (serializer == null
+                    || serializer instanceof UnknownSerializer
+                    || (serializer instanceof BeanSerializerBase bean
+                            && !bean.properties().hasNext())) {
+                throw new IllegalArgumentException("the fields of " + raw.getName()
+                        + " cannot be read. Mark the field that holds it transient, or store its contents instead.");
+            }
+            return new Layout("", null, false);
+        }
+        JavaType type = key.declared().getRawClass().isAssignableFrom(raw)
+                ? mapper.getTypeFactory().constructSpecializedType(key.declared(), raw, true)
+                : mapper.constructType(raw);
+        if (serializer instanceof BeanSerializerBase bean) {
+            return new Layout(
+                    raw.getName(), raw.isRecord() ? fieldsOf(type) : properties(type, bean), bean.usesObjectId());
+        }
+        boolean ownSerializer = serializer != null && !(serializer instanceof UnknownSerializer);
+        boolean byOutput = isProtobuf(raw) || (ownSerializer && !mayHoldHashOrder(raw));
+        boolean named = !ownSerializer || !SealedTypes.familiesOf(raw).isEmpty();
+        return new Layout(named ? raw.getName() : "", byOutput ? null : fieldsOf(type), false);
+    }
+
+    private @Nullable JsonSerializer<?> serializerOf(Class<?> type) {
+        try {
+            return mapper.getSerializerProviderInstance().findValueSerializer(type);
+        } catch (JsonMappingException | IllegalArgumentException writtenByItsOwner) {
+            return null;
+        }
+    }
+
+    /** The properties that are written, which excludes ignored fields. */
+    private List<Part> properties(JavaType type, BeanSerializerBase bean) {
+        BeanDescription description = mapper.getSerializationConfig().introspect(type);
+        Set<String> written = new HashSet<>();
+        bean.properties().forEachRemaining(property -> written.add(property.getName()));
+        Map<String, AnnotatedMember> members = new TreeMap<>();
+        for (BeanPropertyDefinition property : description.findProperties()) {
+            if (written.contains(property.getName()) && property.couldSerialize()) {
+                members.put(property.getName(), property.getAccessor());
+            }
+        }
+        if (description.findAnyGetter() != null) {
+            members.put("", description.findAnyGetter());
+        }
+        List<Part> parts = new ArrayList<>();
+        members.forEach((name, member) -> {
+            member.fixAccess(true);
+            parts.add(new Part(name, member.getType(), member::getValue));
+        });
+        return parts;
+    }
+
+    /** All fields that are not transient, sorted by name because reflection guarantees no order. */
+    List<Part> fieldsOf(JavaType type) {
+        return InstanceFields.of(type.getRawClass()).readable().stream()
+                .filter(field -> !Modifier.isTransient(field.getModifiers()) && !field.isSynthetic())
+                .sorted(Comparator.comparing(Field::getName))
+                .map(field ->
+                        new Part(field.getName(), typeOf(field, type), owner -> InstanceFields.read(field, owner)))
+                .toList();
+    }
+
+    private JavaType typeOf(Field field, JavaType owner) {
+        JavaType declaring = Objects.requireNonNullElse(owner.findSuperType(field.getDeclaringClass()), owner);
+        return mapper.getTypeFactory().resolveMemberType(field.getGenericType(), declaring.getBindings());
+    }
+
+    /** The hash of what an object's own serializer writes. */
+    byte[] serializedHash(Object value) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            if (isProtobuf(value.getClass())) {
+                return digest.digest(
+                        (byte[]) value.getClass().getMethod("toByteArray").invoke(value));
+            }
+            OutputStream bytes = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
+            try (JsonGenerator out = new EscapingGenerator(mapper.createGenerator(bytes))) {
+                mapper.writer()
+                        .withAttribute(WriteMode.class, WriteMode.CANONICAL)
+                        .writeValue(out, value);
+            }
+            return digest.digest();
+        } catch (IOException | ReflectiveOperationException | NoSuchAlgorithmException e) {
+            throw new IllegalArgumentException("a " + value.getClass().getName() + " cannot be encoded: " + e, e);
+        }
+    }
+
+    /** The fields of a generated message include caches that are not transient. The library may be relocated. */
+    private static boolean isProtobuf(Class<?> type) {
+        for (Class<?> at = type; at != null; at = at.getSuperclass()) {
+            if (at.getName().endsWith(".AbstractMessageLite")) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

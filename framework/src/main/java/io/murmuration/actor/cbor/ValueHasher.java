@@ -1,0 +1,244 @@
+package io.murmuration.actor.cbor;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.murmuration.core.model.Digest;
+import java.lang.reflect.Array;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Computes a hash of one value that is the same in every JVM, and for every copy that a snapshot restores. It walks the
+ * value in place: an unordered collection is the sum of its elements' hashes, so nothing is sorted or buffered. Members
+ * on different builds compare the result, so it must never change. Not thread-safe.
+ *
+ * <p>A snapshot restores hash collections as linked ones. The order of a map or set therefore counts only if its
+ * declared type excludes a hash collection, or it is in access order.
+ */
+public final class ValueHasher {
+    /** Detecting access order clones the map, so larger maps are not examined. */
+    private static final int ACCESS_ORDER_SIZE_MAX = 65_536;
+
+    private static final int NULL = 0;
+    private static final int TEXT = 1;
+    private static final int INTEGER = 2;
+    private static final int FRACTION = 3;
+    private static final int BYTES = 4;
+    private static final int SEQUENCE = 5;
+    private static final int BAG = 6;
+    private static final int OBJECT = 7;
+    private static final int PRESENT = 8;
+    private static final int END = 9;
+
+    private final HashedParts parts;
+    private final BooleanSupplier cancelled;
+    /** Unused digests. There is one for each level of nested unordered collections. */
+    private final Deque<Digest> spare = new ArrayDeque<>();
+
+    /** Objects with {@code @JsonIdentityInfo} may form cycles, so each is hashed once, apart from its references. */
+    private final Set<Object> identified = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private final Deque<Consumer<Digest>> identifiedLeft = new ArrayDeque<>();
+    private boolean inReference;
+
+    private ValueHasher(HashedParts parts, BooleanSupplier cancelled) {
+        this.parts = parts;
+        this.cancelled = cancelled;
+    }
+
+    /**
+     * Hashes a value that no thread modifies.
+     *
+     * @throws CancellationException once {@code cancelled} is true
+     * @throws IllegalArgumentException if a part of the value cannot be read
+     */
+    public static byte[] hash(Object value, JavaType declared, HashedParts parts, BooleanSupplier cancelled) {
+        ValueHasher hasher = new ValueHasher(parts, cancelled);
+        Digest out = new Digest();
+        hasher.value(value, declared, out);
+        long[] sum = new long[Digest.BYTES / Long.BYTES];
+        while (!hasher.identifiedLeft.isEmpty()) {
+            hasher.addTo(sum, hasher.identifiedLeft.remove());
+        }
+        Arrays.stream(sum).forEach(out::number);
+        return out.finish();
+    }
+
+    private void value(@Nullable Object value, JavaType declared, Digest out) {
+        if (cancelled.getAsBoolean()) {
+            throw new CancellationException();
+        }
+        if (value == null) {
+            out.octet(NULL);
+        } else if (!scalar(value, out) && !container(value, declared, out)) {
+            object(value, declared, out);
+        }
+    }
+
+    private static boolean scalar(Object value, Digest out) {
+        if (value instanceof String text) {
+            out.octet(TEXT).text(text);
+        } else if (value instanceof Long
+                || value instanceof Integer
+                || value instanceof Short
+                || value instanceof Byte) {
+            out.octet(INTEGER).number(((Number) value).longValue());
+        } else if (value instanceof Double || value instanceof Float) {
+            out.octet(FRACTION).number(Double.doubleToLongBits(((Number) value).doubleValue()));
+        } else if (value instanceof Enum<?> constant) {
+            // Two enums of one sealed type may have a constant of the same name.
+            out.octet(OBJECT).text(constant.getDeclaringClass().getName()).text(constant.name());
+        } else if (value instanceof byte[] bytes) {
+            out.octet(BYTES).bytes(bytes);
+        } else if (value instanceof Boolean
+                || value instanceof Character
+                || value instanceof BigDecimal
+                || value instanceof BigInteger
+                || value instanceof UUID
+                || value.getClass().getPackageName().equals("java.time")) {
+            out.octet(TEXT).text(value.toString());
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private boolean container(Object value, JavaType declared, Digest out) {
+        if (value instanceof Record) {
+            return false;
+        } else if (value instanceof Map<?, ?> map) {
+            JavaType key = parts.argument(declared, Map.class, 0);
+            JavaType content = parts.argument(declared, Map.class, 1);
+            elements(map.entrySet(), isOrdered(map, map.size(), declared), out, (entry, to) -> {
+                value(entry.getKey(), key, to);
+                value(entry.getValue(), content, to);
+            });
+            ownFields(value, declared, out);
+        } else if (value instanceof Collection<?> all) {
+            JavaType content = parts.argument(declared, Collection.class, 0);
+            elements(all, isOrdered(all, all.size(), declared), out, (each, to) -> value(each, content, to));
+            ownFields(value, declared, out);
+        } else if (value.getClass().isArray()) {
+            JavaType content = declared.isArrayType() ? declared.getContentType() : TypeFactory.unknownType();
+            out.octet(SEQUENCE).number(Array.getLength(value));
+            for (int i = 0; i < Array.getLength(value); i++) {
+                value(Array.get(value, i), content, out);
+            }
+        } else if (value instanceof Optional<?> optional) {
+            value(optional.orElse(null), parts.argument(declared, Optional.class, 0), out.octet(PRESENT));
+        } else if (value instanceof AtomicReference<?> holder) {
+            value(holder.get(), parts.argument(declared, AtomicReference.class, 0), out.octet(PRESENT));
+        } else if (value instanceof Map.Entry<?, ?> entry) {
+            value(entry.getKey(), parts.argument(declared, Map.Entry.class, 0), out.octet(PRESENT));
+            value(entry.getValue(), parts.argument(declared, Map.Entry.class, 1), out);
+        } else if (value instanceof scala.collection.Iterable<?> all) {
+            // Scala chooses the class of a collection by its size and history.
+            boolean hashed = all instanceof scala.collection.Set || all instanceof scala.collection.Map;
+            boolean ordered = !hashed || scala.collection.SeqMap.class.isAssignableFrom(declared.getRawClass());
+            elements(
+                    CollectionConverters.asJavaCollection(all),
+                    ordered,
+                    out,
+                    (each, to) -> value(each, TypeFactory.unknownType(), to));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private static boolean isOrdered(Object container, int size, JavaType declared) {
+        if (size < 2) {
+            return false;
+        }
+        Class<?> hashed = container instanceof Map ? HashMap.class : container instanceof Set ? HashSet.class : null;
+        if (hashed == null || !declared.getRawClass().isAssignableFrom(hashed)) {
+            return ContainerOrder.of(container).defined();
+        }
+        return container.getClass() == LinkedHashMap.class
+                && size <= ACCESS_ORDER_SIZE_MAX
+                && ContainerKind.ACCESS_ORDERED_MAP.equals(ContainerKind.exactly(container));
+    }
+
+    private <E> void elements(Collection<E> all, boolean ordered, Digest out, BiConsumer<E, Digest> element) {
+        out.octet(ordered ? SEQUENCE : BAG).number(all.size());
+        if (ordered) {
+            all.forEach(each -> element.accept(each, out));
+            return;
+        }
+        // A sum, because equal elements of a bag would cancel out in an exclusive or.
+        long[] sum = new long[Digest.BYTES / Long.BYTES];
+        all.forEach(each -> addTo(sum, to -> element.accept(each, to)));
+        for (long part : sum) {
+            out.number(part);
+        }
+    }
+
+    private void addTo(long[] sum, Consumer<Digest> element) {
+        Digest alone = spare.isEmpty() ? new Digest() : spare.pop();
+        element.accept(alone);
+        ByteBuffer hash = ByteBuffer.wrap(alone.finish());
+        spare.push(alone);
+        for (int i = 0; i < sum.length; i++) {
+            sum[i] += hash.getLong();
+        }
+    }
+
+    /** The fields that a declared subclass of a JDK collection adds, such as a capacity. */
+    private void ownFields(Object container, JavaType declared, Digest out) {
+        Class<?> type = container.getClass();
+        if (declared.hasRawClass(type) && ContainerComparison.extendsJdkContainer(type)) {
+            fields(container, parts.fieldsOf(declared), out);
+        }
+    }
+
+    private void object(Object value, JavaType declared, Digest out) {
+        HashedParts.Layout layout = parts.of(declared, value.getClass());
+        out.octet(OBJECT).text(layout.name());
+        List<HashedParts.Part> fields = layout.parts();
+        if (fields == null) {
+            out.bytes(parts.serializedHash(value));
+        } else if (!layout.identified()) {
+            fields(value, fields, out);
+        } else if (!inReference) {
+            if (identified.add(value)) {
+                identifiedLeft.add(to -> fields(value, fields, to));
+            }
+            inReference = true;
+            fields(value, fields, out);
+            inReference = false;
+        }
+    }
+
+    /** Omits empty optionals as the encoding does, so that versions that differ in such a field hash alike. */
+    private void fields(Object owner, List<HashedParts.Part> fields, Digest out) {
+        for (HashedParts.Part field : fields) {
+            Object part = field.getter().apply(owner);
+            if (!RoundTrip.isEmptyOptional(part)) {
+                value(part, field.type(), out.octet(PRESENT).text(field.name()));
+            }
+        }
+        out.octet(END);
+    }
+}
