@@ -1,5 +1,6 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Question;
 import io.murmuration.core.apply.Watcher;
@@ -45,6 +46,13 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
      * @param reader receives the state, and completes the caller's result itself
      */
     record Read(long index, Reader reader) implements Local {}
+
+    /**
+     * From a background thread: a state has been hashed.
+     *
+     * @param result the job's result
+     */
+    record Hashed(HashJob.Result result) implements Local {}
 
     /**
      * A watcher's request.

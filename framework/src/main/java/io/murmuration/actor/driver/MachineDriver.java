@@ -7,6 +7,7 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.Port;
@@ -14,10 +15,12 @@ import io.murmuration.core.apply.Reader;
 import io.murmuration.core.apply.Told;
 import io.murmuration.core.apply.Watcher;
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /** Passes messages to a {@link Machine} and performs its effects in order. Not thread-safe. */
 public final class MachineDriver implements Port {
@@ -25,9 +28,23 @@ public final class MachineDriver implements Port {
     private final Machine<?> core;
     private final ReplicaHost host;
     private final MemoryBudget.Part memory;
+    private final Executor background;
+    /** The only field that a background job reads. */
+    private volatile boolean hashCancelled;
 
-    /** Takes a part of the node's memory budget until {@link #stop}. */
+    /** Creates a driver that hashes states on its own thread. */
     public MachineDriver(ReplicaId replica, Machine<?> core, MemoryBudget budget, ReplicaHost host) {
+        this(replica, core, budget, host, Runnable::run);
+    }
+
+    /**
+     * Takes a part of the node's memory budget until {@link #stop}.
+     *
+     * @param background hashes states; its threads call {@link ReplicaHost#toMachine}
+     */
+    public MachineDriver(
+            ReplicaId replica, Machine<?> core, MemoryBudget budget, ReplicaHost host, Executor background) {
+        this.background = background;
         this.replica = replica;
         this.core = core;
         this.host = host;
@@ -42,6 +59,9 @@ public final class MachineDriver implements Port {
     /** Handles one message. It throws if an entry cannot be folded or the state has diverged, never for a reader. */
     public void receive(MachineMessage message) {
         perform(decide(message));
+        if (core.hasHashRequests()) {
+            perform(core.expireHashRequests(host.nanos()));
+        }
     }
 
     public StatusPart status() {
@@ -50,6 +70,7 @@ public final class MachineDriver implements Port {
     }
 
     public void stop() {
+        cancelHash();
         memory.leave();
     }
 
@@ -76,6 +97,8 @@ public final class MachineDriver implements Port {
             return core.snapshotEncoded(m.index());
         } else if (message instanceof MachineMessage.Restore m) {
             return core.restore(m.image());
+        } else if (message instanceof MachineMessage.Hashed m) {
+            return core.hashed(m.result());
         } else if (message instanceof MachineMessage.Unwatch m) {
             core.watches().leave(m.watcher());
         } else if (message instanceof SnapshotsMessage.Lost) {
@@ -87,6 +110,9 @@ public final class MachineDriver implements Port {
     }
 
     private List<Effect> fromNode(Wire wire) {
+        if (wire.body() instanceof MachineRpc.HashWanted wanted && replica.owns(wire)) {
+            return core.hashWanted(wire.from().node(), wanted, host.nanos());
+        }
         if (!replica.owns(wire) || !(wire.body() instanceof OutcomeHash hash)) {
             return List.of();
         }
@@ -174,6 +200,26 @@ public final class MachineDriver implements Port {
                 .filter(node -> !node.equals(replica.self().node()))
                 .distinct()
                 .forEach(node -> host.send(Endpoint.MACHINE, node, wire));
+    }
+
+    @Override
+    public void hash(HashJob job) {
+        hashCancelled = false;
+        background.execute(() -> host.toMachine(new MachineMessage.Hashed(job.run(() -> hashCancelled))));
+    }
+
+    @Override
+    public void cancelHash() {
+        hashCancelled = true;
+    }
+
+    @Override
+    public void reportHash(String node, MachineRpc.HashReport report) {
+        if (node.equals(replica.self().node())) {
+            host.toGateway(replica.wire(report));
+        } else {
+            host.send(Endpoint.GATEWAY, node, replica.wire(report));
+        }
     }
 
     @Override

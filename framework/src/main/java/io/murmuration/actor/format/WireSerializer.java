@@ -26,6 +26,7 @@ public class WireSerializer extends SerializerWithStringManifest implements Byte
                     LogFormats.snapshot(),
                     LogFormats.machine(),
                     LineageFormat.messages(),
+                    HashFormats.messages(),
                     ClientFormats.client()));
 
     @Override

@@ -5,7 +5,9 @@ import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.apply.Machine;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -29,7 +31,10 @@ public final class MachineActor {
                     ActorHost host = new ActorHost(context, refs, actor::getLog, System::nanoTime, delay -> {
                         throw new IllegalStateException("The state machine has no timer.");
                     });
-                    MachineDriver driver = new MachineDriver(context.replica(), core, context.memory(), host);
+                    Executor hashing = actor.getSystem()
+                            .dispatchers()
+                            .lookup(DispatcherSelector.fromConfig(SnapshotsActor.DISPATCHER));
+                    MachineDriver driver = new MachineDriver(context.replica(), core, context.memory(), host, hashing);
                     driver.start();
                     return running(driver, core, context.recorder());
                 })

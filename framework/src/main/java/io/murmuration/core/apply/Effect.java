@@ -1,6 +1,7 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 
@@ -149,6 +150,39 @@ public sealed interface Effect {
         @Override
         public void to(Port port) {
             port.report(hash, members);
+        }
+    }
+
+    /**
+     * Runs a job in the background, and passes its result to {@link Machine#hashed}, even if it is cancelled.
+     *
+     * @param job the job
+     */
+    record Hash(HashJob job) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.hash(job);
+        }
+    }
+
+    /** Ends the running {@link Hash} early. */
+    record CancelHash() implements Effect {
+        @Override
+        public void to(Port port) {
+            port.cancelHash();
+        }
+    }
+
+    /**
+     * Sends a report to the Gateway that compares states.
+     *
+     * @param node the Gateway's node
+     * @param report the report
+     */
+    record ReportHash(String node, MachineRpc.HashReport report) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.reportHash(node, report);
         }
     }
 

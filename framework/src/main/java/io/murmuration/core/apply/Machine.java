@@ -4,6 +4,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -37,6 +38,7 @@ public final class Machine<S> {
     private final SnapshotTrigger trigger;
     private final DivergenceDetector divergence;
     private final Watches watches;
+    private final StateCaptures captures;
 
     private final ArrayDeque<Pending> backlog = new ArrayDeque<>();
     private EntryId received = EntryId.NONE;
@@ -87,6 +89,7 @@ public final class Machine<S> {
         divergence = new DivergenceDetector(blueprint);
         reads = new PendingReads(appliedState);
         watches = new Watches(appliedState);
+        captures = new StateCaptures(appliedState, blueprint.codec());
     }
 
     /**
@@ -281,16 +284,63 @@ public final class Machine<S> {
             return List.of();
         }
         pausedAt = NOT_PAUSED;
-        if (continues || backlog.isEmpty()) {
-            return List.of();
-        }
-        continues = true;
-        return List.of(new Effect.Continue());
+        return resume(new ArrayList<>(1));
     }
 
-    /** {@return whether folding waits for a snapshot of a mutable state} */
+    /**
+     * Handles a request for the hash of the state at an index.
+     *
+     * @param node the node that asks
+     * @param wanted the request
+     * @param now the monotonic time
+     * @return the effects to perform
+     */
+    public List<Effect> hashWanted(String node, MachineRpc.HashWanted wanted, long now) {
+        List<Effect> effects = new ArrayList<>();
+        captures.wanted(node, wanted, hasState, now, effects);
+        return resume(effects);
+    }
+
+    /**
+     * The job of {@link Effect.Hash} has ended.
+     *
+     * @param result its result
+     * @return the effects to perform
+     */
+    public List<Effect> hashed(HashJob.Result result) {
+        List<Effect> effects = new ArrayList<>();
+        captures.hashed(result, effects);
+        return resume(effects);
+    }
+
+    /** {@return whether any request for a hash is held, so that {@link #expireHashRequests} must be called} */
+    public boolean hasHashRequests() {
+        return !captures.isEmpty();
+    }
+
+    /**
+     * Drops the requests for a hash that were not repeated in time.
+     *
+     * @param now the monotonic time
+     * @return the effects to perform
+     */
+    public List<Effect> expireHashRequests(long now) {
+        List<Effect> effects = new ArrayList<>(0);
+        captures.expire(now, effects);
+        return resume(effects);
+    }
+
+    private List<Effect> resume(List<Effect> effects) {
+        if (!continues && !backlog.isEmpty() && !isPaused()) {
+            continues = true;
+            effects.add(new Effect.Continue());
+        }
+        return effects;
+    }
+
+    /** {@return whether folding waits for a snapshot or a hash of a mutable state} */
     public boolean isPaused() {
-        return pausedAt != NOT_PAUSED;
+        return pausedAt != NOT_PAUSED || captures.pause();
     }
 
     /**
@@ -311,6 +361,7 @@ public final class Machine<S> {
         List<Effect> effects = new ArrayList<>();
         effects.add(new Effect.Ready(applied().index()));
         serve(effects);
+        captures.applied(effects);
         return effects;
     }
 
@@ -423,7 +474,8 @@ public final class Machine<S> {
                     return diverged;
                 }
             }
-            if (watches.mustNotify()) {
+            captures.applied(notices);
+            if (watches.mustNotify() || captures.pause()) {
                 return null;
             }
         }

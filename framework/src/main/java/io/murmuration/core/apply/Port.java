@@ -1,6 +1,7 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 
@@ -89,6 +90,28 @@ public interface Port {
      * @param members the configuration at that index
      */
     void report(OutcomeHash hash, Members members);
+
+    /**
+     * Runs a job in the background, and then calls {@link Machine#hashed}.
+     *
+     * @param job the job
+     */
+    default void hash(HashJob job) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot hash states.");
+    }
+
+    /** Ends the running job early, if possible. */
+    default void cancelHash() {}
+
+    /**
+     * Sends a report to the Gateway that compares states.
+     *
+     * @param node the Gateway's node
+     * @param report the report
+     */
+    default void reportHash(String node, MachineRpc.HashReport report) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot hash states.");
+    }
 
     /**
      * Logs a warning for the operator.

@@ -1,5 +1,9 @@
 package io.murmuration.core.model;
 
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
 /** Messages between the Machines of a group's replicas. */
 public sealed interface MachineRpc extends Rpc {
     /**
@@ -12,4 +16,68 @@ public sealed interface MachineRpc extends Rpc {
      * @param chain the chained hash at that index
      */
     record OutcomeHash(long index, long shape, long chain) implements MachineRpc {}
+
+    /**
+     * Asks a member for the hash of its whole state at an index. Sent to the member's Gateway, and repeated until the
+     * comparison ends. Only a node that has answered {@link #probe} with a {@link HashReport} can read it.
+     *
+     * @param comparison the random id of the comparison
+     * @param attempt counts the indices that the comparison has tried; a higher attempt replaces the lower ones
+     * @param index the index
+     * @param pause whether to stop folding while the state is hashed, which a mutable state needs
+     * @param leaseMillis how long the request holds unless it is repeated; 0 asks for no hash, only for a report
+     */
+    record HashWanted(UUID comparison, long attempt, long index, boolean pause, long leaseMillis)
+            implements MachineRpc {
+        private static final Encoded PROBE = new Encoded(0, "murmuration.verify", new byte[0]);
+
+        /** The first request to a node: a query of no known type, which older builds decline without harm. */
+        public static ClientRpc.Query probe(UUID comparison) {
+            return new ClientRpc.Query(comparison, 0, PROBE, 1);
+        }
+
+        /** {@return the request that a message makes, or null if it is neither a probe nor a request for a hash} */
+        public static @Nullable HashWanted in(Rpc message) {
+            if (message instanceof ClientRpc.Query query && query.query().equals(PROBE)) {
+                return new HashWanted(query.life(), 0, 0, false, 0);
+            }
+            return message instanceof HashWanted wanted ? wanted : null;
+        }
+    }
+
+    /**
+     * Answers a {@link HashWanted}, and reports its progress.
+     *
+     * @param comparison the id of the comparison
+     * @param attempt the attempt that the stage refers to
+     * @param stage how far the member is
+     * @param detail the hash if the stage is {@code HASHED}, the reason if it is {@code FAILED}, and otherwise empty
+     * @param applied the member's last applied index
+     * @param members the nodes of the voters and learners at that index
+     */
+    record HashReport(UUID comparison, long attempt, Stage stage, String detail, long applied, List<String> members)
+            implements MachineRpc {
+        /** Copies the list. */
+        public HashReport {
+            members = List.copyOf(members);
+        }
+
+        /** How far a member is with a request. */
+        public enum Stage {
+            /** The Gateway has passed the request to the Machine. Such a report has no index and no members. */
+            FORWARDED,
+            /** The Machine waits for another member's state. */
+            NO_STATE,
+            /** The Machine has not reached the index, or was asked for none. */
+            BEHIND,
+            /** The Machine is beyond the index and has not captured its state there. */
+            PASSED,
+            /** The state was captured at the index. */
+            HASHING,
+            /** The state is mutable, and was captured without a pause. */
+            MUTABLE,
+            HASHED,
+            FAILED
+        }
+    }
 }

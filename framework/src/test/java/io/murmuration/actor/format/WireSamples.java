@@ -139,6 +139,13 @@ public final class WireSamples {
         bodies.put("SnapshotArrived", new SnapshotRpc.SnapshotArrived(SNAPSHOT));
         bodies.put("SnapshotGone", new SnapshotRpc.SnapshotGone(SNAPSHOT));
         bodies.put("OutcomeHash", new MachineRpc.OutcomeHash(4096, 0x7172_7374_7576_7778L, 0x8123_4567_89AB_CDEFL));
+        bodies.put("HashWanted", new MachineRpc.HashWanted(GROUP, 3, 4096, true, 3000));
+        bodies.put("Query that probes for HashWanted", MachineRpc.HashWanted.probe(GROUP));
+        for (MachineRpc.HashReport.Stage stage : MachineRpc.HashReport.Stage.values()) {
+            bodies.put(
+                    "HashReport " + stage,
+                    new MachineRpc.HashReport(GROUP, 3, stage, "9f86d081", 4097, List.of("n1", "n2")));
+        }
         bodies.put("Empty", new FoundingRpc.Empty(N1.incarnation()));
         bodies.put("Knows", new FoundingRpc.Knows(GROUP, JOINT, THREE));
         bodies.put("Found", new FoundingRpc.Found(GROUP, THREE));

@@ -1,0 +1,162 @@
+package io.murmuration.actor.gateway;
+
+import io.murmuration.GroupSettings;
+import io.murmuration.NotAppliedException;
+import io.murmuration.StateComparison;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.WatchMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.actor.dispatch.CompletionDispatcher;
+import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.actor.driver.VerifyDriver;
+import io.murmuration.actor.transport.OutboundRoutes;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Peer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/** Connects a {@link VerifyDriver} to the Gateway's actor and its callers. Used on the Gateway's thread. */
+final class GatewayVerifier implements VerifyDriver.Host {
+    /** The driver's timer has fired. */
+    record Tick() implements GatewayMessage {}
+
+    private final String group;
+    private final GroupSettings settings;
+    private final ActorRef<GatewayMessage> self;
+    private final TimerScheduler<GatewayMessage> timers;
+    private final OutboundRoutes routes;
+    private final CompletionDispatcher completions;
+    private final Supplier<@Nullable UUID> groupId;
+    private final VerifyDriver driver;
+    private final Set<PendingResult> callers = new HashSet<>();
+
+    private @Nullable ReplicaRefs replica;
+    private String whyDown = "The replica is being started.";
+    private List<String> members;
+
+    GatewayVerifier(
+            String group,
+            GroupSettings settings,
+            ActorRef<GatewayMessage> self,
+            TimerScheduler<GatewayMessage> timers,
+            OutboundRoutes routes,
+            CompletionDispatcher completions,
+            Supplier<@Nullable UUID> groupId) {
+        this.group = group;
+        this.settings = settings;
+        this.self = self;
+        this.timers = timers;
+        this.routes = routes;
+        this.completions = completions;
+        this.groupId = groupId;
+        this.members = settings.founders();
+        this.driver = new VerifyDriver(settings.node(), settings.electionTimeout(), this);
+    }
+
+    /** Follows the replica and its configuration. Ignores other messages. */
+    void observe(GatewayMessage message) {
+        if (message instanceof GatewayMessage.ReplicaUp up) {
+            replica = up.refs();
+        } else if (message instanceof GatewayMessage.ReplicaDown down) {
+            replica = null;
+            whyDown = down.why();
+        } else if (message instanceof WatchMessage.MembersAre news) {
+            members = news.members().reachable().stream().map(Peer::node).toList();
+        } else if (message instanceof GatewayMessage.MembersAre news) {
+            members = news.members().reachable().stream().map(Peer::node).toList();
+        }
+    }
+
+    void start(long deadline, PendingResult caller) {
+        if (groupId() == null) {
+            fail(
+                    caller,
+                    new NotAppliedException.Closed("This node does not know the members of group " + group
+                            + ". Verify from another member. " + whyDown));
+        } else if (driver.isFull()) {
+            fail(
+                    caller,
+                    new NotAppliedException.Overloaded(
+                            "This node is running " + VerifyDriver.RUNNING_MAX + " comparisons of group " + group
+                                    + ", which is the limit. Retry when one has ended.",
+                            settings.electionTimeout()));
+        } else {
+            Set<String> contacts = new TreeSet<>(members);
+            contacts.add(settings.node());
+            callers.add(caller);
+            driver.start(UUID.randomUUID(), contacts, deadline, result -> {
+                callers.remove(caller);
+                StateComparison comparison =
+                        new StateComparison(group, result.index(), result.hashes(), result.unanswered());
+                completions.decided(caller, claim -> claim.complete(comparison));
+                completions.tell();
+            });
+        }
+    }
+
+    /** Returns whether the message belongs to a comparison. */
+    boolean receive(Wire wire) {
+        return driver.receive(wire);
+    }
+
+    void tick() {
+        driver.tick();
+    }
+
+    /** The Gateway has stopped. */
+    void stop(String why) {
+        callers.forEach(caller -> fail(caller, new NotAppliedException.Closed(why)));
+    }
+
+    private void fail(PendingResult caller, RuntimeException failure) {
+        completions.decided(caller, claim -> claim.fail(failure));
+    }
+
+    @Override
+    public long nanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public void tickAfter(long nanos) {
+        timers.startSingleTimer(new Tick(), Duration.ofNanos(nanos));
+    }
+
+    @Override
+    public void toGateway(String node, Wire wire) {
+        if (node.equals(settings.node())) {
+            self.tell(wire);
+            return;
+        }
+        routes.gateway(node).tell(wire);
+        if (wire.body() instanceof ClientRpc.Query) {
+            // Two followers need not have talked since one of them restarted.
+            routes.introduce(node, wire);
+        }
+    }
+
+    @Override
+    public void toMachine(Wire wire) {
+        Objects.requireNonNull(replica).machine().tell(wire);
+    }
+
+    @Override
+    public @Nullable UUID groupId() {
+        return groupId.get();
+    }
+
+    @Override
+    public @Nullable String whyDown() {
+        return replica == null ? whyDown : null;
+    }
+}
