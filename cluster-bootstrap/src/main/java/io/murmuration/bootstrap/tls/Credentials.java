@@ -86,8 +86,10 @@ record Credentials(Path file, List<X509Certificate> chain, PrivateKey key, List<
         try {
             Signature signature = Signature.getInstance(algorithm);
             signature.initSign(key);
+            signature.update(certified.getEncoded()); // Any data will do, but EdDSA needs some.
             byte[] signed = signature.sign();
             signature.initVerify(certified);
+            signature.update(certified.getEncoded());
             return signature.verify(signed);
         } catch (GeneralSecurityException mismatch) {
             return false;

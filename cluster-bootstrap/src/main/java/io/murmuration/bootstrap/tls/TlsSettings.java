@@ -89,7 +89,7 @@ public record TlsSettings(Path certificate, Path key, Path ca, Duration reloadIn
         settings.get().read().requireValidForNode();
         return ConfigFactory.parseMap(
                         Map.of(TRANSPORT, "tls-tcp", PROVIDER, ArteryTls.class.getName()), "derived from " + PREFIX)
-                .withFallback(config);
+                .withFallback(ContactPointTls.configure(config));
     }
 
     Credentials read() {

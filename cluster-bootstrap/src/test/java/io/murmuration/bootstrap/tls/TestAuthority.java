@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,8 +49,11 @@ public final class TestAuthority {
                     "-Dmurmuration.tls.ca=" + ca);
         }
 
+        /** Presents the certificate even if it has expired. */
         public SSLContext sslContext() {
-            return SslContexts.fromPem(ca, certificate, key);
+            List<X509Certificate> chain = PemFiles.certificates("certificate", certificate);
+            PrivateKey privateKey = PemFiles.privateKey(key, chain.get(0).getPublicKey());
+            return SslContexts.of(new Credentials(certificate, chain, privateKey, PemFiles.certificates("CA", ca)));
         }
     }
 
@@ -75,9 +79,9 @@ public final class TestAuthority {
         intermediates.addAll(parent.intermediates);
     }
 
-    /** Writes {@code SUBJECT.crt}, an RSA {@code SUBJECT.key} and {@code SUBJECT-ca.crt}, replacing existing files. */
+    /** Writes {@code SUBJECT.crt}, an EC {@code SUBJECT.key} and {@code SUBJECT-ca.crt}, replacing existing files. */
     public Identity issue(Path directory, String subject) {
-        return issue(directory, subject, "RSA", tomorrow());
+        return issue(directory, subject, "EC", tomorrow());
     }
 
     /** Like {@link #issue(Path, String)}, with a key algorithm ("RSA", "EC" or "Ed25519") and an expiry time. */
@@ -109,7 +113,7 @@ public final class TestAuthority {
                 Stream.of(authorities).map(authority -> authority.certificate).toList());
     }
 
-    static Instant tomorrow() {
+    public static Instant tomorrow() {
         return Instant.now().plus(Duration.ofDays(1));
     }
 

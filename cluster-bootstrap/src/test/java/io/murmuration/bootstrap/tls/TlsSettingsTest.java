@@ -1,0 +1,132 @@
+package io.murmuration.bootstrap.tls;
+
+import static io.murmuration.bootstrap.tls.TestAuthority.tomorrow;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.murmuration.bootstrap.tls.TestAuthority.Identity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class TlsSettingsTest {
+    private static final String TRANSPORT = "pekko.remote.artery.transport";
+
+    private final TestAuthority authority = new TestAuthority("ca");
+
+    @TempDir
+    Path directory;
+
+    private Identity node;
+
+    @BeforeEach
+    void issue() {
+        node = authority.issue(directory, "n1");
+    }
+
+    @Test
+    void threePathsSwitchArteryToTlsAndNoneChangesNothing() {
+        Config plain = ConfigFactory.defaultReference();
+
+        assertThat(TlsSettings.configure(plain)).isSameAs(plain);
+        assertThat(TlsSettings.configure(config(node)).getString(TRANSPORT)).isEqualTo("tls-tcp");
+    }
+
+    @Test
+    void refusesSettingsThatWouldLeaveTheNodeInPlaintext() {
+        refused(config(node).withoutPath("murmuration.tls.key"), "Also set murmuration.tls.key (--tls-key),");
+        refused(with("murmuration.tls { certificate = \"\", ca = \" \" }"), "--tls-certificate", "--tls-ca");
+        refused(ConfigFactory.parseString("murmuration.tls.enabled = on"), "tls.enabled is not a known setting");
+        refused(with(TRANSPORT + " = aeron-udp"), "aeron-udp, which has no TLS");
+        refused(with("murmuration.tls.reload-interval = 0"), "at least 100 ms");
+    }
+
+    @Test
+    void refusesFilesThatAreMissingOrOfTheWrongKind() throws IOException {
+        Path missing = directory.resolve("missing.pem");
+        Path empty = Files.createFile(directory.resolve("empty.pem"));
+
+        refused(node.certificate(), missing, node.ca(), "key file " + missing + " does not exist");
+        refused(node.certificate(), node.key(), directory, "CA file " + directory + " cannot be read");
+        refused(node.certificate(), node.key(), empty, "CA file " + empty + " contains no certificate");
+        refused(node.key(), node.certificate(), node.ca(), "certificate file " + node.key() + " contains no");
+        refused(node.certificate(), node.certificate(), node.ca(), "contains no complete private key");
+    }
+
+    @Test
+    void refusesABundleThatIsCutOff() throws IOException {
+        TestAuthority.trust(node.ca(), authority, new TestAuthority("next"));
+        String bundle = Files.readString(node.ca());
+        Files.writeString(node.ca(), bundle.substring(0, bundle.length() - 100));
+
+        refused(config(node), node.ca() + " is truncated or corrupt");
+    }
+
+    @Test
+    void refusesAKeyThatDoesNotMatchOrIsEncrypted() throws IOException {
+        for (String algorithm : new String[] {"EC", "RSA"}) {
+            Path other = authority.issue(directory, "n2", algorithm, tomorrow()).key();
+            refused(node.certificate(), other, node.ca(), other + " does not match");
+        }
+        Files.writeString(node.key(), Files.readString(node.key()).replace("PRIVATE", "ENCRYPTED PRIVATE"));
+        refused(config(node), "is encrypted", "openssl pkey");
+    }
+
+    @Test
+    void neverQuotesAKeyThatWasPastedInPlaceOfItsPath() throws IOException {
+        String key = Files.readString(node.key());
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () -> TlsSettings.configure(config(new Identity(node.certificate(), Path.of(key), node.ca()))))
+                .withMessageContaining("PEM text instead of a path")
+                .withMessageNotContaining(key.lines().toList().get(1));
+    }
+
+    @Test
+    void refusesACertificateThatOtherNodesWouldReject() {
+        Instant now = Instant.now();
+        refused(config(authority.issue(directory, "old", "EC", now.minusSeconds(60))), "expired at");
+        refused(config(authority.issue(directory, "new", "EC", now.plus(Duration.ofDays(3)))), "is not valid before");
+        refused(
+                config(authority.issue(directory, "server", "EC", tomorrow(), KeyPurposeId.id_kp_serverAuth)),
+                "does not permit use for TLS client authentication");
+        refused(
+                config(authority.issue(directory, "client", "EC", tomorrow(), KeyPurposeId.id_kp_clientAuth)),
+                "does not permit use for TLS server authentication");
+        TestAuthority.trust(node.ca(), new TestAuthority("other"));
+        refused(config(node), "issued by CN=ca, and the CA file has [CN=other]");
+    }
+
+    private Config with(String settings) {
+        return ConfigFactory.parseString(settings).withFallback(config(node));
+    }
+
+    static Config config(Identity identity) {
+        return ConfigFactory.parseMap(Map.of(
+                        "certificate", identity.certificate().toString(),
+                        "key", identity.key().toString(),
+                        "ca", identity.ca().toString()))
+                .atPath("murmuration.tls")
+                .withFallback(ConfigFactory.defaultReference());
+    }
+
+    private static void refused(Path certificate, Path key, Path ca, String message) {
+        refused(config(new Identity(certificate, key, ca)), message);
+    }
+
+    private static void refused(Config config, String... message) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> TlsSettings.configure(config))
+                .withMessageContainingAll(message);
+    }
+}
