@@ -1,0 +1,113 @@
+package io.murmuration.tool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.Group;
+import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.bootstrap.NodeConfig;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.jvm.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Nodes n1 to n4 in the test's JVM, each with a management port and the same admin token. */
+final class AdminNodes implements AutoCloseable {
+    static final Duration LONG = Duration.ofSeconds(50);
+    static final String TOKEN = "test-token";
+
+    record Add(long amount) implements Command<Long> {}
+
+    private final Path root;
+    private final String members;
+    private final List<Integer> ports = FreePorts.take(8);
+    private final Map<String, MurmurationNode> running = new HashMap<>();
+
+    AdminNodes(Path root, String members) throws IOException {
+        this.root = root;
+        this.members = members;
+        Files.writeString(tokenFile(), TOKEN + "\n");
+    }
+
+    /** A counter whose fold multiplies each amount by a factor, which lets one replica diverge without a reply. */
+    static Group<Long> counter(String name, LongSupplier factor) {
+        return Group.of(
+                name,
+                StateMachine.startingFrom(0L)
+                        .on(Add.class, (sum, add, meta) -> Applied.of(sum + add.amount() * factor.getAsLong(), 0L))
+                        .covering(Add.class));
+    }
+
+    static Group<Long> counter(String name) {
+        return counter(name, () -> 1);
+    }
+
+    MurmurationNode start(String name, String... options) {
+        List<String> all = new ArrayList<>(List.of(
+                "--node",
+                name,
+                "--members",
+                members,
+                "--addresses",
+                "n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d,n4=127.0.0.1:%d"
+                        .formatted(ports.subList(0, 4).toArray()),
+                "--data-dir",
+                root.resolve(name).toString(),
+                "-Dmurmuration.admin.token=" + TOKEN,
+                "-Dpekko.cluster.seed-nodes=[]",
+                "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms",
+                "-Dpekko.management.http.hostname=127.0.0.1",
+                "-Dpekko.management.http.port=" + port(name)));
+        all.addAll(List.of(options));
+        running.put(name, MurmurationNode.start(NodeConfig.load(all.toArray(String[]::new))));
+        return running.get(name);
+    }
+
+    void stop(String name) {
+        running.remove(name).close();
+    }
+
+    int port(String name) {
+        return ports.get(3 + Integer.parseInt(name.substring(1)));
+    }
+
+    /** The URLs of a comma-separated list of nodes. */
+    String url(String names) {
+        return Stream.of(names.split(","))
+                .map(name -> "http://127.0.0.1:" + port(name))
+                .collect(Collectors.joining(","));
+    }
+
+    Path tokenFile() {
+        return root.resolve("token");
+    }
+
+    /** Runs a command against these nodes, with the token. */
+    CommandRun run(String names, String command, Object... more) {
+        List<Object> all = new ArrayList<>(List.of(command.split(" ")));
+        all.addAll(List.of(more));
+        all.addAll(List.of("--url", url(names), "--token-file", tokenFile()));
+        return CommandRun.of(all.toArray());
+    }
+
+    static <T> T result(CompletionStage<T> stage) {
+        assertThat(stage).succeedsWithin(LONG);
+        return stage.toCompletableFuture().join();
+    }
+
+    @Override
+    public void close() {
+        running.values().stream().map(MurmurationNode::stop).toList().forEach(AdminNodes::result);
+    }
+}
