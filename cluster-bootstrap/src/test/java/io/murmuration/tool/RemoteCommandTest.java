@@ -1,0 +1,154 @@
+package io.murmuration.tool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.murmuration.testkit.jvm.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how the commands handle bad arguments, and servers that misbehave. */
+final class RemoteCommandTest {
+    private static final String GROUPS = """
+            {"node": "n1", "healthy": true, "groups": [{"group": "g", "node": "n1", "healthy": true}]}""";
+
+    @TempDir
+    private Path directory;
+
+    private HttpServer server;
+    private String url;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.start();
+        url = "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    private void serve(String path, int status, String body) {
+        serve(path, status, body, body.getBytes(StandardCharsets.UTF_8).length);
+    }
+
+    private void serve(String path, int status, String body, int announcedBytes) {
+        server.createContext("/murmuration/" + path, exchange -> {
+            exchange.getResponseHeaders().add("Location", url + "/elsewhere");
+            exchange.sendResponseHeaders(status, announcedBytes);
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+            exchange.getResponseBody().flush();
+            exchange.getResponseBody().close();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "status --url 127.0.0.1:7626",
+                "status --url http://admin:secret@127.0.0.1",
+                "status --url http://127.0.0.1:99999",
+                "status --url URL --timeout soon",
+                "status --url URL --group ../drain",
+                "status --url URL --token-file no-such-file",
+                "status --url URL --nope",
+                "members add --url URL",
+                "members promote n1 --url URL",
+                "members replace n1 n2 --url URL",
+                "drain --url URL,URL/other",
+                "backup --url URL",
+                "backup --url URL --out .",
+                "backup --url URL --out no-such-directory/file",
+                "nope"
+            })
+    void reportsBadArgumentsAsOneJsonDocument(String line) {
+        CommandRun run = CommandRun.of((Object[]) (line.replace("URL", url) + " --json").split(" "))
+                .exits(2);
+
+        assertThat(run.json().path("error").asText()).isNotBlank().doesNotContain("secret");
+        assertThat(run.err()).isNotBlank().doesNotContain("\tat ");
+    }
+
+    @Test
+    void tellsAnUnreachableNodeFromAnUnhealthyCluster() {
+        serve("groups", 200, GROUPS);
+        String down = "http://127.0.0.1:" + FreePorts.take(1).get(0);
+
+        assertThat(CommandRun.of("transfer", "--url", down).exits(3).err()).contains(down, "cannot connect");
+        CommandRun.of("status", "--url", down, "--wait", "--timeout", "600ms").exits(3);
+        assertThat(CommandRun.of("status", "--url", down + "," + url).exits(1).out())
+                .contains("n1", "cannot connect");
+        CommandRun.of("members", "--url", down, "--url", url).exits(0);
+    }
+
+    @Test
+    void givesUpOnANodeThatNeverResponds() {
+        server.createContext("/", exchange -> {});
+
+        assertThat(CommandRun.of("status", "--url", url, "--timeout", "200ms")
+                        .exits(3)
+                        .err())
+                .contains("no response within 200 ms");
+    }
+
+    @Test
+    void followsNoRedirect() {
+        AtomicInteger followed = new AtomicInteger();
+        server.createContext("/elsewhere", exchange -> {
+            followed.incrementAndGet();
+            exchange.close();
+        });
+        serve("groups", 307, "moved");
+
+        assertThat(CommandRun.of("status", "--url", url).exits(3).err()).contains("HTTP 307");
+        assertThat(followed).hasValue(0);
+    }
+
+    @Test
+    void printsNoControlCharacterOfAServer() {
+        String text = "\\u001b[2J\\u009b\\r";
+        serve("groups", 200, GROUPS.replace("true}", "false, \"role\": \"" + text + "\"}"));
+        serve("groups/g/transfer", 409, "{\"code\": \"declined\", \"error\": \"" + text + "\"}");
+
+        assertThat(CommandRun.of("status", "--url", url).out()).contains("\\u001b[2J\\u009b\\u000d");
+        CommandRun run = CommandRun.of("transfer", "--url", url, "--json").exits(1);
+        assertThat(run.out() + run.err()).doesNotContain("\u001b", "\u009b");
+        assertThat(run.json().path("error").asText()).isEqualTo("\u001b[2J\u009b\r");
+    }
+
+    @Test
+    void reportsALostResponseAsAnUnknownOutcome() {
+        serve("groups", 200, GROUPS);
+        serve("groups/g/transfer", 200, "{", 100);
+
+        CommandRun.of("transfer", "--url", url).exits(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 1", "100, 3"})
+    void keepsTheExistingFileIfADownloadIsCorruptOrCutOff(int announcedBytes, int code) throws IOException {
+        Path file = Files.writeString(directory.resolve("backup"), "the last good one");
+        serve("groups", 200, GROUPS);
+        serve("groups/g/backup", 200, "{\"backup\": \"1\", \"bytes\": 8}");
+        serve("backups/1", 200, "MURMBKUP", announcedBytes);
+
+        CommandRun.of("backup", "--url", url, "--out", file).exits(code);
+
+        assertThat(file).hasContent("the last good one");
+        assertThat(directory.toFile().list()).containsExactly("backup");
+    }
+}
