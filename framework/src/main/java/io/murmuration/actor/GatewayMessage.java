@@ -157,6 +157,15 @@ public interface GatewayMessage {
      */
     record Orders(Order order, long askedAt, long deadline, PendingResult outcome) implements Asked {}
 
+    /**
+     * A comparison of the members' states.
+     *
+     * @param askedAt the time of the call ({@code System.nanoTime})
+     * @param deadline when the caller stops waiting, on the same clock
+     * @param outcome completed with the comparison
+     */
+    record Verify(long askedAt, long deadline, PendingResult outcome) implements Asked {}
+
     /** Take a snapshot of this node's state. */
     record RequestSnapshot() implements GatewayMessage {}
 

@@ -78,6 +78,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     private final Client client;
     private final ClientDriver driver;
     private final CompletionDispatcher completions;
+    private final GatewayVerifier verifier;
     private final Subscriptions subscriptions = new Subscriptions();
 
     private final Long2ObjectHashMap<PendingResult> commands = new Long2ObjectHashMap<>();
@@ -130,6 +131,8 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         this.client = new Client(known.among(BusyGroups.of(context.getSystem())), new SecureRandom());
         client.recovering(evaluator != null);
         this.driver = new ClientDriver(group, node, client, this);
+        this.verifier =
+                new GatewayVerifier(group, settings, context.getSelf(), timers, routes, completions, driver::groupId);
     }
 
     /**
@@ -168,7 +171,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
                 .onMessage(Decoded.class, this::onDecoded)
                 .onMessage(ReportDelays.class, this::onReportDelays)
                 .onMessage(GatewayMessage.LeaderIs.class, this::onLeaderIs)
-                .onMessage(WatchMessage.class, subscriptions::on)
+                .onMessage(WatchMessage.class, this::onWatch)
+                .onMessage(GatewayMessage.MembersAre.class, this::onMembersAre)
+                .onMessage(GatewayVerifier.Tick.class, this::onVerifierTick)
                 .onMessage(GatewayMessage.ReplicaUp.class, this::onReplicaUp)
                 .onMessage(GatewayMessage.ReplicaDown.class, this::onReplicaDown)
                 .onMessage(GatewayMessage.AskStatus.class, this::onAskStatus)
@@ -188,6 +193,10 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     }
 
     private void take(Asked asked, long now) {
+        if (asked instanceof GatewayMessage.Verify) {
+            verifier.start(asked.deadline(), asked.outcome());
+            return;
+        }
         Request request = new Request(++lastNumber, asked.askedAt(), asked.deadline());
         List<Effect> effects;
         if (asked instanceof GatewayMessage.Ask ask) {
@@ -257,7 +266,25 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         return this;
     }
 
+    private Behavior<GatewayMessage> onWatch(WatchMessage message) {
+        verifier.observe(message);
+        return subscriptions.on(message);
+    }
+
+    private Behavior<GatewayMessage> onMembersAre(GatewayMessage.MembersAre news) {
+        verifier.observe(news);
+        return drive(news);
+    }
+
+    private Behavior<GatewayMessage> onVerifierTick(GatewayVerifier.Tick tick) {
+        verifier.tick();
+        return this;
+    }
+
     private Behavior<GatewayMessage> onWire(Wire wire) {
+        if (verifier.receive(wire)) {
+            return this;
+        }
         if (wire.body() instanceof ClientRpc.IsAt announced) {
             routes.told(wire.from().node(), announced.address());
             return this;
@@ -280,6 +307,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
 
     private Behavior<GatewayMessage> onReplicaUp(GatewayMessage.ReplicaUp up) {
         replica = up.refs();
+        verifier.observe(up);
         activity = up.activity();
         leads = false;
         subscriptions.up(up.refs().machine());
@@ -290,6 +318,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
 
     private Behavior<GatewayMessage> onReplicaDown(GatewayMessage.ReplicaDown down) {
         replica = null;
+        verifier.observe(down);
         role = down.role();
         why = down.why();
         lastFailure = role.equals("stopped") ? why : lastFailure;
@@ -348,6 +377,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         queries.values()
                 .forEach(pending -> completions.decided(
                         pending, caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
+        verifier.stop(closeReason);
         completions.tell();
         stopped.complete(closeReason);
         return this;

@@ -9,6 +9,7 @@ import io.murmuration.MembersView;
 import io.murmuration.Membership;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
+import io.murmuration.StateComparison;
 import io.murmuration.Status;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.StatusReplies;
@@ -206,6 +207,12 @@ public final class GatewayReplica<S> implements Replica<S> {
     @Override
     public void reseed() {
         gateway.tell(new GatewayMessage.Reseed());
+    }
+
+    @Override
+    public CompletionStage<StateComparison> verify(Duration timeout) {
+        return submitter.call(
+                timeout, call -> new GatewayMessage.Verify(call.askedAt(), call.deadline(), call.outcome()));
     }
 
     @Override
