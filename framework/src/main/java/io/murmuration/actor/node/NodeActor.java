@@ -245,7 +245,9 @@ final class NodeActor {
         ClusterMemberIndex.node(member).ifPresent(node -> {
             memberIndex
                     .whereIs(node)
-                    .ifPresent(address -> addresses.isAt(node, address, memberIndex.isReachable(node)));
+                    .ifPresentOrElse(
+                            address -> addresses.isAt(node, address, memberIndex.isReachable(node)),
+                            () -> addresses.left(node));
             for (UniqueAddress left : memberIndex.left(node)) {
                 downMember(node, left);
             }

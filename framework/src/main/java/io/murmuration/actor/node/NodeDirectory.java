@@ -33,9 +33,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Resolves node names to addresses, which may change under a stable name. It tries {@code murmuration.addresses}, then
- * the reachable cluster member with the role {@code murmuration-node-<name>}, then the address that the node announced,
- * and last an unreachable member. Announcements are needed because a node learns nothing from a cluster that has not
- * admitted it, and the cluster admits no node while a member is unreachable. Thread-safe.
+ * the reachable cluster member with the role {@code murmuration-node-<name>}, then the address that the node announced
+ * or that {@linkplain DiscoveredNodes discovery} found, and last an unreachable or former member. The third source is
+ * needed because a node learns nothing from a cluster that has not admitted it, and the cluster readmits no node while
+ * a member is unreachable. Thread-safe.
  */
 public final class NodeDirectory {
     /** The maximum number of announced addresses that are kept. */
@@ -44,6 +45,7 @@ public final class NodeDirectory {
     private final ActorSystem<?> system;
     private final Links links;
     private final AddressAnnouncer announcer;
+    private final DiscoveredNodes discovery;
     private final ActorRefResolver resolver;
     private final Map<String, String> configured;
     private final Senders heartbeatSenders = new Senders(ActorNames.HEARTBEATS);
@@ -58,6 +60,8 @@ public final class NodeDirectory {
         this.announcer = new AddressAnnouncer(system.classicSystem(), links.token);
         this.resolver = ActorRefResolver.get(system);
         this.configured = read(system.settings().config().getConfig("murmuration.addresses"));
+        this.discovery = DiscoveredNodes.get(system);
+        discovery.reportTo(this::discovered);
     }
 
     /** Returns the routes to a group's actors on other nodes. */
@@ -92,6 +96,18 @@ public final class NodeDirectory {
         }
     }
 
+    /** Records that the cluster has no member with this name any more, so that newer sources take precedence. */
+    void left(String node) {
+        seen.computeIfPresent(node, (name, last) -> new Location(last.address(), false));
+    }
+
+    private void discovered(String node, String address) {
+        told(node, address);
+        if (HostPort.isValid(address) && seen.size() < TOLD_MAX) {
+            seen.putIfAbsent(node, new Location(address, false));
+        }
+    }
+
     /** Records the address that a node announced. */
     void told(String node, String address) {
         if (HostPort.isValid(address)) {
@@ -105,7 +121,7 @@ public final class NodeDirectory {
         }
     }
 
-    /** Returns the nodes that are configured or known from the cluster. */
+    /** Returns the nodes that are configured, discovered or known from the cluster. */
     Set<String> nodes() {
         Set<String> nodes = new TreeSet<>(configured.keySet());
         nodes.addAll(seen.keySet());
@@ -122,6 +138,7 @@ public final class NodeDirectory {
         if (location != null && location.reachable()) {
             return Optional.of(location.address());
         }
+        discovery.request();
         String own = told.get(node);
         return Optional.ofNullable(own == null && location != null ? location.address() : own);
     }
