@@ -28,16 +28,16 @@ import org.slf4j.LoggerFactory;
  *   <li>command-line options;
  *   <li>system properties;
  *   <li>the application's {@code application.conf};
- *   <li>the environment: {@code MURMURATION_NODE}, {@code MURMURATION_MEMBERS}, {@code MURMURATION_ADDRESSES},
- *       {@code MURMURATION_DATA_DIR};
+ *   <li>the environment, which has a variable for each option: {@code MURMURATION_DATA_DIR} for {@code --data-dir};
  *   <li>this module's {@code murmuration-node.conf};
  *   <li>the libraries' {@code reference.conf}.
  * </ol>
  *
  * <p>The node's listen address and cluster role are derived from {@code murmuration.node} and
  * {@code murmuration.addresses}. So are the cluster's seed nodes and the address of Pekko Management, unless one of the
- * first four sources sets them. A warning is logged for each environment variable that {@code application.conf}
- * overrides.
+ * first four sources sets them. With discovery, the settings of Pekko Cluster Bootstrap are derived instead of seed
+ * nodes. A warning is logged for each environment variable that {@code application.conf} overrides. It cannot override
+ * {@code MURMURATION_BOOTSTRAP=true}, which applies to one start only.
  *
  * @since 0.1.0
  */
@@ -49,20 +49,25 @@ public final class NodeConfig {
     private static final String ADDRESSES = "murmuration.addresses";
     private static final String ROLES = "pekko.cluster.roles";
     private static final String DERIVED = "derived from " + ADDRESSES;
-    private static final Map<String, String> KEYS = new TreeMap<>(Map.of(
-            "--tls-certificate", "murmuration.tls.certificate",
-            "--tls-key", "murmuration.tls.key",
-            "--tls-ca", "murmuration.tls.ca",
-            "--node", NODE,
-            "--members", MEMBERS,
-            "--addresses", ADDRESSES,
-            "--data-dir", "murmuration.data-dir"));
+    private static final Map<String, String> KEYS = new TreeMap<>(Map.ofEntries(
+            Map.entry("--node", NODE),
+            Map.entry("--members", MEMBERS),
+            Map.entry("--addresses", ADDRESSES),
+            Map.entry("--data-dir", "murmuration.data-dir"),
+            Map.entry("--advertise", ListenConfig.ADVERTISE),
+            Map.entry("--bind", ListenConfig.BIND),
+            Map.entry("--discovery", DiscoveryConfig.METHOD),
+            Map.entry("--discovery-service", DiscoveryConfig.SERVICE),
+            Map.entry("--contact-points", DiscoveryConfig.CONTACT_POINTS),
+            Map.entry("--tls-certificate", "murmuration.tls.certificate"),
+            Map.entry("--tls-key", "murmuration.tls.key"),
+            Map.entry("--tls-ca", "murmuration.tls.ca")));
 
     /** A valid node name. Names are used in file names, actor paths, roles and HOCON keys. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
-    /** A bracketed IPv6 address, which must not be parsed as a HOCON list. */
-    private static final Pattern IPV6 = Pattern.compile("\\[[\\p{XDigit}.]*:[\\p{XDigit}:.]*](:\\d+)?");
+    /** A bracketed IPv6 address, or a list that begins with one, which must not be parsed as a HOCON list. */
+    private static final Pattern IPV6 = Pattern.compile("\\[[\\p{XDigit}.]*:[\\p{XDigit}:.]*](:\\d+)?(\\s*,.*)?");
 
     private NodeConfig() {}
 
@@ -70,8 +75,10 @@ public final class NodeConfig {
      * Reads the configuration of this process.
      *
      * @param options {@code --node n1}, {@code --members n1,n2,n3}, {@code --addresses n1=host:port,n2=host:port},
-     *     {@code --data-dir DIR}, {@code --bootstrap} (for {@code murmuration.found = once}), and {@code -Dkey=value}
-     *     for any other key; later options override earlier ones
+     *     {@code --data-dir DIR}, {@code --bootstrap} (for {@code murmuration.found = once}), {@code --advertise
+     *     HOST[:PORT]}, {@code --bind HOST[:PORT]}, {@code --discovery METHOD}, {@code --discovery-service NAME},
+     *     {@code --contact-points host:port,host:port}, {@code --tls-certificate PEM}, {@code --tls-key PEM},
+     *     {@code --tls-ca PEM}, and {@code -Dkey=value} for any other key; later options override earlier ones
      * @return the complete configuration
      * @throws NodeStartException if an option is unknown, or a value is missing or invalid; the message gives the
      *     remedy
@@ -84,8 +91,9 @@ public final class NodeConfig {
         ConfigFactory.invalidateCaches();
         try {
             ClassPathCheck.requireUsable();
-            Config explicit =
-                    fromOptions(options).withFallback(expanded(ConfigFactory.defaultOverrides(), "system properties"));
+            Config explicit = fromOptions(options)
+                    .withFallback(expanded(ConfigFactory.defaultOverrides(), "system properties"))
+                    .withFallback(firstStart(environment));
             Config variables = fromEnvironment(environment);
             Config own = explicit.withFallback(expanded(ConfigFactory.defaultApplication(), "application.conf"))
                     .withFallback(variables);
@@ -97,10 +105,17 @@ public final class NodeConfig {
             GroupSettings settings = GroupSettings.from(alone.withFallback(all));
             requireNames(settings);
             Map<String, String> addresses = addresses(all);
-            return hard(settings, addresses, all)
+            ListenConfig listen = new ListenConfig(all, addresses.get(settings.node()));
+            DiscoveryConfig discovery = new DiscoveryConfig(all);
+            List<String> seeds = discovery.enabled() ? List.of() : all.getStringList(MEMBERS);
+            return hard(settings, addresses, all, discovery.enabled())
+                    .withFallback(listen.overrides())
+                    .withFallback(discovery.overrides())
                     .withFallback(alone)
                     .withFallback(own)
-                    .withFallback(soft(settings.node(), all.getStringList(MEMBERS), addresses))
+                    .withFallback(soft(settings.node(), seeds, addresses))
+                    .withFallback(listen.defaults())
+                    .withFallback(discovery.defaults())
                     .withFallback(defaults)
                     .resolve();
         } catch (ConfigException | IllegalArgumentException unusable) {
@@ -118,7 +133,7 @@ public final class NodeConfig {
      */
     static List<String> unknownKeys(Config all) {
         Config known = ConfigFactory.defaultReferenceUnresolved().resolve(); // without system properties
-        return Stream.of("murmuration", "murmuration.links", "murmuration.bootstrap")
+        return Stream.of("murmuration", "murmuration.links", "murmuration.bootstrap", "murmuration.bootstrap.discovery")
                 .flatMap(path -> all.getObject(path).keySet().stream()
                         .filter(key -> !known.getObject(path).containsKey(key))
                         .map(key -> path + "." + key))
@@ -165,14 +180,14 @@ public final class NodeConfig {
     }
 
     /** Returns derived settings that override all sources, so that the node listens where the others expect it. */
-    private static Config hard(GroupSettings settings, Map<String, String> addresses, Config all) {
+    private static Config hard(GroupSettings settings, Map<String, String> addresses, Config all, boolean discovers) {
         List<String> roles = new ArrayList<>(all.getStringList(ROLES));
         roles.add("murmuration-node-" + settings.node());
         Config hard = single(ROLES, roles, "derived from " + NODE);
-        if (addresses.isEmpty()) {
+        String address = addresses.get(settings.node());
+        if (addresses.isEmpty() || (address == null && discovers)) {
             return hard;
         }
-        String address = addresses.get(settings.node());
         if (address == null) {
             throw new IllegalArgumentException(ADDRESSES + " lists " + addresses.keySet() + ", but not this node, \""
                     + settings.node() + "\"; add its host:port, or correct " + NODE + ".");
@@ -288,10 +303,20 @@ public final class NodeConfig {
         return config;
     }
 
-    /** Expands members and addresses that are given as one string, as they must be in a system property. */
+    private static Config firstStart(Map<String, String> environment) {
+        String name = variable("--bootstrap");
+        String value = environment.getOrDefault(name, "");
+        return switch (value) {
+            case "true" -> single("murmuration.found", "once", name);
+            case "false", "" -> ConfigFactory.empty();
+            default -> throw new IllegalArgumentException(name + " is \"" + value + "\"; it must be true or false.");
+        };
+    }
+
+    /** Expands lists and addresses that are given as one string, as they must be in a system property. */
     private static Config expanded(Config layer, String source) {
         Config config = layer;
-        for (String key : List.of(MEMBERS, ADDRESSES)) {
+        for (String key : List.of(MEMBERS, ADDRESSES, DiscoveryConfig.CONTACT_POINTS)) {
             if (layer.isResolved() && layer.hasPath(key) && layer.getValue(key).valueType() == ConfigValueType.STRING) {
                 config = value(key, layer.getString(key), source).withFallback(config.withoutPath(key));
             }
@@ -307,6 +332,8 @@ public final class NodeConfig {
         }
         return switch (key) {
             case MEMBERS -> single(key, List.of(value.strip().split("\\s*,\\s*", -1)), source);
+            case DiscoveryConfig.CONTACT_POINTS ->
+                single(key, value.isBlank() ? List.of() : List.of(value.strip().split("\\s*,\\s*", -1)), source);
             case ADDRESSES -> addresses(value, source);
             default -> single(key, value, source);
         };

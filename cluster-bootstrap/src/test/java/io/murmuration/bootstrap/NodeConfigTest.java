@@ -228,8 +228,8 @@ final class NodeConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--nodes n1|The option \"--nodes\" is unknown; the options are --addresses, --data-dir, --members,"
-                        + " --node",
+                "--nodes n1|The option \"--nodes\" is unknown; the options are --addresses, --advertise, --bind,"
+                        + " --contact-points, --data-dir, --discovery, --discovery-service, --members, --node",
                 "--node|The option --node needs a value.",
                 "--node a/b|The node name \"a/b\" is invalid; use 1 to 64 letters",
                 "--members n1,|The node name \"\" is invalid",

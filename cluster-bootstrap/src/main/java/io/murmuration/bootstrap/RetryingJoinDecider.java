@@ -1,0 +1,83 @@
+package io.murmuration.bootstrap;
+
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.discovery.ServiceDiscovery.ResolvedTarget;
+import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrapSettings;
+import org.apache.pekko.management.cluster.bootstrap.JoinDecision;
+import org.apache.pekko.management.cluster.bootstrap.JoinOtherSeedNodes;
+import org.apache.pekko.management.cluster.bootstrap.KeepProbing$;
+import org.apache.pekko.management.cluster.bootstrap.LowestAddressJoinDecider;
+import org.apache.pekko.management.cluster.bootstrap.SeedNodesInformation;
+import org.apache.pekko.management.cluster.bootstrap.SeedNodesObservation;
+import scala.Option;
+import scala.concurrent.Future;
+
+/**
+ * Pekko's default join decider with two changes.
+ *
+ * <ul>
+ *   <li>It keeps probing until the node has been admitted. Cluster Bootstrap otherwise ends with the first seed nodes
+ *       that it sees, and the node stays outside for good if those stop before they admit it.
+ *   <li>It compares contact points by the Artery address that they report. A node therefore recognizes itself under any
+ *       host name, and behind a port mapping.
+ * </ul>
+ *
+ * @since 0.1.0
+ */
+public final class RetryingJoinDecider extends LowestAddressJoinDecider {
+    private final ActorSystem system;
+    /** The seed nodes that Pekko Cluster is trying. Only Cluster Bootstrap's coordinator actor calls this class. */
+    private Set<Address> trying = Set.of();
+
+    /**
+     * Creates the decider. Called by Pekko Cluster Bootstrap.
+     *
+     * @param system the node's ActorSystem
+     * @param settings Cluster Bootstrap's settings
+     */
+    public RetryingJoinDecider(ActorSystem system, ClusterBootstrapSettings settings) {
+        super(system, settings);
+        this.system = system;
+    }
+
+    @Override
+    public Future<JoinDecision> decide(SeedNodesInformation info) {
+        Cluster cluster = Cluster.get(system);
+        if (cluster.state().members().nonEmpty()) {
+            // Ends Cluster Bootstrap. A member ignores the request to join.
+            return new JoinOtherSeedNodes(Set.of(cluster.selfAddress())).asCompletedFuture();
+        }
+        if (!info.hasSeedNodes()) {
+            return super.decide(info);
+        }
+        Set<Address> seeds = new HashSet<>(info.getAllSeedNodes());
+        seeds.remove(cluster.selfAddress()); // This node's previous process.
+        if (!seeds.isEmpty() && !seeds.equals(trying)) {
+            trying = seeds;
+            cluster.joinSeedNodes(List.copyOf(seeds));
+        }
+        return KeepProbing$.MODULE$.asCompletedFuture();
+    }
+
+    /** Returns the lowest contact point only if it is this node, and without a port, so that it matches. */
+    @Override
+    public Option<ResolvedTarget> lowestAddressContactPoint(SeedNodesInformation info) {
+        return Option.apply(info.getSeedNodesObservations().stream()
+                .min(Comparator.comparing(SeedNodesObservation::sourceAddress, Address.addressOrdering()))
+                .filter(lowest ->
+                        lowest.sourceAddress().equals(Cluster.get(system).selfAddress()))
+                .map(own -> new ResolvedTarget(own.contactPoint().host(), Option.empty(), Option.empty()))
+                .orElse(null));
+    }
+
+    @Override
+    public boolean hostMatches(String host, ResolvedTarget target) {
+        return true;
+    }
+}
