@@ -115,6 +115,7 @@ public final class MurmurationNode implements AutoCloseable {
                 ManagementServer.start(node.system.classicSystem())
                         .toCompletableFuture()
                         .join();
+                NodeLocator.start(node.system.classicSystem());
             }
         } catch (RuntimeException failure) {
             node.abandon();
