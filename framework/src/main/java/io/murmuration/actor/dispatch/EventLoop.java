@@ -85,6 +85,7 @@ public final class EventLoop implements Executor {
     private final Queue<Runnable> first = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Queue<UserTask> userTasks = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> remoting = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> ends = new ConcurrentLinkedQueue<>();
     private final List<Runnable> eachSecond = new CopyOnWriteArrayList<>();
     private final AtomicBoolean asleep = new AtomicBoolean();
@@ -148,6 +149,15 @@ public final class EventLoop implements Executor {
     /** Like {@link #execute}, but ahead of all ordinary tasks. */
     void executeFirst(Runnable task) {
         first.add(task);
+        wake();
+    }
+
+    /**
+     * Queues a step of Pekko's remoting. These steps run between turns: the messages of one turn share a socket write,
+     * and neither a backlog of tasks nor a flood of messages can hold up the other.
+     */
+    void executeRemoting(Runnable task) {
+        remoting.add(task);
         wake();
     }
 
@@ -250,7 +260,7 @@ public final class EventLoop implements Executor {
     }
 
     private boolean othersWait() {
-        return !tasks.isEmpty() || !first.isEmpty();
+        return !tasks.isEmpty() || !first.isEmpty() || !remoting.isEmpty();
     }
 
     private @Nullable Runnable next() {
@@ -273,7 +283,7 @@ public final class EventLoop implements Executor {
             CURRENT.set(this);
             long tickedAt = System.nanoTime();
             while (!ended || isBusy()) {
-                if (!turn()) {
+                if (!turn() || !runRemoting()) {
                     return;
                 }
                 endTurn();
@@ -282,7 +292,7 @@ public final class EventLoop implements Executor {
                 } catch (IOException | ClosedSelectorException e) {
                     LOG.error("An event loop of murmuration.loops cannot poll its connections", e);
                 }
-                if (!runUserTasks()) {
+                if (!runRemoting() || !runUserTasks()) {
                     return;
                 }
                 long now = System.nanoTime();
@@ -313,6 +323,24 @@ public final class EventLoop implements Executor {
                 }
             }
             behind = true;
+            return true;
+        }
+
+        /** Runs steps of remoting, within the limits of a turn. Returns false if the loop has abandoned this thread. */
+        private boolean runRemoting() {
+            if (remoting.isEmpty()) {
+                return true;
+            }
+            long began = System.nanoTime();
+            for (int i = 0; i < TASKS_PER_TURN && (i == 0 || System.nanoTime() - began < turnNanos); i++) {
+                Runnable next = remoting.poll();
+                if (next == null) {
+                    return true;
+                }
+                if (!run(next)) {
+                    return false;
+                }
+            }
             return true;
         }
 

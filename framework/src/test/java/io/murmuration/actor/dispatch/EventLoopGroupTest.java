@@ -13,12 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -65,6 +67,31 @@ class EventLoopGroupTest {
         others.shutdown();
         loops.shutdown();
         assertThat(loops.awaitTermination(10, SECONDS)).isTrue();
+    }
+
+    @Test
+    void neitherRemotingNorOtherTasksStarveEachOther() throws Exception {
+        EventLoop loop = new EventLoop(daemons);
+        CountDownLatch remoting = new CountDownLatch(1_000);
+        CountDownLatch others = new CountDownLatch(1_000);
+        BooleanSupplier needed = () -> remoting.getCount() + others.getCount() > 0;
+        repeat(loop::executeRemoting, remoting, needed);
+        repeat(loop, others, needed);
+
+        loop.start();
+
+        assertThat(remoting.await(30, SECONDS) && others.await(30, SECONDS)).isTrue();
+        loop.end();
+    }
+
+    /** Submits a task that submits the next one, so that its queue is never empty. */
+    private static void repeat(Executor queue, CountDownLatch runs, BooleanSupplier needed) {
+        queue.execute(() -> {
+            runs.countDown();
+            if (needed.getAsBoolean()) {
+                repeat(queue, runs, needed);
+            }
+        });
     }
 
     @Test

@@ -1,0 +1,86 @@
+package io.murmuration.actor.dispatch;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.dispatch.DispatcherPrerequisites;
+import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
+import org.apache.pekko.dispatch.ExecutorServiceFactory;
+
+/**
+ * Executes the actors of Artery's streams and TCP connections. An actor that is woken from an {@link EventLoop} runs on
+ * that loop, so a message travels between a group and the socket without waking another thread. Any other runs on an
+ * {@link ElasticPool}, which keeps the application's own connections off the loops.
+ */
+public final class RemotingExecutor extends AbstractExecutorService {
+    private final ExecutorService pool;
+
+    RemotingExecutor(ExecutorService pool) {
+        this.pool = pool;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        EventLoop loop = EventLoop.current();
+        if (loop == null) {
+            pool.execute(task);
+        } else {
+            loop.executeRemoting(task);
+        }
+    }
+
+    @Override
+    public void shutdown() {
+        pool.shutdown();
+    }
+
+    @Override
+    public List<Runnable> shutdownNow() {
+        return pool.shutdownNow();
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return pool.isShutdown();
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return pool.isTerminated();
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+        return pool.awaitTermination(timeout, unit);
+    }
+
+    /** Instantiated by Pekko for {@code executor = "io.murmuration.actor.dispatch.RemotingExecutor$Configurator"}. */
+    public static final class Configurator extends ExecutorServiceConfigurator {
+        private final ElasticPool.Configurator pool;
+
+        /**
+         * Configures the pool from the dispatcher's {@code fork-join-executor} section.
+         *
+         * @param config the dispatcher's configuration
+         * @param prerequisites the ActorSystem's dispatcher prerequisites
+         */
+        public Configurator(Config config, DispatcherPrerequisites prerequisites) {
+            super(config, prerequisites);
+            this.pool = new ElasticPool.Configurator(config, prerequisites);
+        }
+
+        @Override
+        public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
+            ExecutorServiceFactory pools = pool.createExecutorServiceFactory(id, threadFactory);
+            return new ExecutorServiceFactory() {
+                @Override
+                public ExecutorService createExecutorService() {
+                    return new RemotingExecutor(pools.createExecutorService());
+                }
+            };
+        }
+    }
+}
