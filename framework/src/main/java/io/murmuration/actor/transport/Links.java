@@ -9,20 +9,22 @@ import java.net.ProtocolException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds this node's TCP links to other nodes, which carry the frequent messages. A message costs one thread hop at each
- * end, against three to five with Artery. Senders fall back to Artery when there is no link, so correctness does not
- * depend on links. Thread-safe.
+ * Holds this node's TCP links to other nodes, which carry the frequent messages if enabled. A message skips Artery's
+ * stream stages and the actors of its connections. Senders fall back to Artery when there is no link, so correctness
+ * does not depend on links. Thread-safe.
  */
 public final class Links {
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
@@ -66,6 +68,14 @@ public final class Links {
     /** The peer with this Artery {@code host:port}. */
     public Other other(String address) {
         return others.computeIfAbsent(address, Other::new);
+    }
+
+    /** The addresses of the peers that were sent a message through Artery since about this {@link System#nanoTime}. */
+    Set<String> usedArterySince(long nanos) {
+        return others.values().stream()
+                .filter(other -> other.announcementDueAt.get() - nanos > 0)
+                .map(Other::address)
+                .collect(Collectors.toSet());
     }
 
     /**

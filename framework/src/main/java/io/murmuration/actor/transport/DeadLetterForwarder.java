@@ -1,0 +1,48 @@
+package io.murmuration.actor.transport;
+
+import io.murmuration.actor.Wire;
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.DeadLetter;
+import org.apache.pekko.actor.EmptyLocalActorRef;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
+
+/**
+ * Delivers the messages that Artery's compression of actor references, which Pekko enables by default, sends to dead
+ * letters. A message that arrives before its recipient exists resolves to an empty reference. Artery keeps that
+ * reference in its compression table, and from the table's next update on uses it for every message to that path.
+ */
+public final class DeadLetterForwarder extends AbstractActor {
+    /** The actor's name under {@code /system/murmuration}; not a valid group name. */
+    public static final String NAME = "~forwarder";
+
+    private DeadLetterForwarder() {}
+
+    /** {@return the props of a node's only forwarder} */
+    public static Props props() {
+        return Props.create(DeadLetterForwarder.class, DeadLetterForwarder::new).withDispatcher("murmuration.loops");
+    }
+
+    @Override
+    public void preStart() {
+        getContext().getSystem().getEventStream().subscribe(getSelf(), DeadLetter.class);
+    }
+
+    @Override
+    public Receive createReceive() {
+        return receiveBuilder().match(DeadLetter.class, this::forward).build();
+    }
+
+    private void forward(DeadLetter letter) {
+        // Only an empty reference proves that no actor has seen the message, so forwarding makes no duplicate.
+        if (letter.message() instanceof Wire && letter.recipient().getClass().equals(EmptyLocalActorRef.class)) {
+            ActorRef recipient = ((ExtendedActorSystem) getContext().getSystem())
+                    .provider()
+                    .resolveActorRef(letter.recipient().path());
+            if (!(recipient instanceof EmptyLocalActorRef)) {
+                recipient.tell(letter.message(), ActorRef.noSender());
+            }
+        }
+    }
+}
