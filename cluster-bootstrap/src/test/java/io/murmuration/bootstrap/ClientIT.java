@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Tests a client node without a replica against three nodes with one replica each. */
+/** Tests a client node without a replica against three nodes with one replica each, which use links. */
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -26,7 +26,7 @@ final class ClientIT {
     private static final int SOME = 300;
 
     private final JvmCluster cluster = JvmCluster.create();
-    private final TallyNodes nodes = new TallyNodes(cluster);
+    private final TallyNodes nodes = new TallyNodes(cluster, TallyNodes.LINKS);
     private final JvmNode web = cluster.node(
             "web",
             ClientMain.class,
@@ -63,6 +63,7 @@ final class ClientIT {
             TallyLoad load = new TallyLoad(web, "web");
             awaitMore(load);
             JvmNode leader = nodes.leader(nodes.all());
+            nodes.all().forEach(TallyNodes::awaitLink);
             leader.kill();
             awaitMore(load);
             load.stop(LONG);

@@ -82,12 +82,13 @@ final class MembersIT {
 
     @Test
     void aWipedNodeIsReplacedByItselfIfConfigured() throws Exception {
-        TallyNodes nodes = new TallyNodes(cluster, "-Dmurmuration.replace-lost=automatic");
+        TallyNodes nodes = new TallyNodes(cluster, "-Dmurmuration.replace-lost=automatic", TallyNodes.LINKS);
         cluster.run(() -> {
             nodes.start();
             wipe(nodes.get(3));
 
             takesPart(nodes.get(3), nodes.get(2));
+            TallyNodes.awaitLink(nodes.get(3));
         });
     }
 

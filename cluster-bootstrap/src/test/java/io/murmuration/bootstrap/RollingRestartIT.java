@@ -15,7 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Restarts each of five nodes in turn with SIGTERM, and checks that clients see no failure. */
+/**
+ * Restarts each of five nodes in turn with SIGTERM, and checks that clients see no failure. Three of the nodes and the
+ * client enable links, and two use Artery alone.
+ */
 @Tag("extended")
 final class RollingRestartIT {
     private static final Duration LONG = TallyNodes.LONG;
@@ -36,6 +39,7 @@ final class RollingRestartIT {
             nodes.addresses() + ",web=127.0.0.1:" + FreePorts.take(1).get(0),
             "--data-dir",
             cluster.folder("web").toString(),
+            TallyNodes.LINKS,
             "-Dmurmuration.bootstrap.storage=off",
             "-Dmurmuration.bootstrap.management=off");
 
@@ -51,12 +55,18 @@ final class RollingRestartIT {
     @Test
     void everyNodeIsRestartedInTurnUnderLoadAndNoAskFails() throws Exception {
         cluster.run(() -> {
+            List<JvmNode> linked = nodes.all().subList(0, 3);
+            linked.forEach(node -> node.options(TallyNodes.LINKS));
+            // Followers exchange no messages, so the leader must be among these for links to open.
+            nodes.get(1).options(TallyNodes.LINKS, "-Dmurmuration.priority=10");
             web.begin();
             nodes.start();
             web.awaitReady(LONG);
             nodes.all().forEach(node -> loads.add(load(node, node.name())));
             loads.add(load(web, "web"));
             awaitMore();
+
+            linked.forEach(TallyNodes::awaitLink);
 
             int led = 0;
             for (int number = 1; number <= NODES; number++) {

@@ -17,7 +17,8 @@ final class SnapshotStoresIT {
     @Test
     void aReseededNodeKeepsItsSnapshot() throws Exception {
         try (JvmCluster cluster = JvmCluster.create()) {
-            TallyNodes nodes = new TallyNodes(cluster, BlocksNode.class, "-Dmurmuration.tail-bytes-max=0");
+            TallyNodes nodes =
+                    new TallyNodes(cluster, BlocksNode.class, "-Dmurmuration.tail-bytes-max=0", TallyNodes.LINKS);
             nodes.get(3)
                     .options(
                             "-Dmurmuration.snapshot-plugin=pekko.persistence.snapshot-store.local",
@@ -26,6 +27,7 @@ final class SnapshotStoresIT {
                 nodes.start();
                 reseedsCompactsAndRestarts(nodes, List.of(nodes.get(2), nodes.get(3)));
                 assertThat(cluster.folder("local-snapshots")).isNotEmptyDirectory();
+                nodes.all().forEach(TallyNodes::awaitLink);
             });
         }
     }

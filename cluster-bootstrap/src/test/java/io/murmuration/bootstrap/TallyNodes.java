@@ -19,6 +19,9 @@ import java.util.stream.IntStream;
 /** Child JVMs that replicate one {@link Tally}. There are three by default. */
 final class TallyNodes {
     static final Duration LONG = Duration.ofMinutes(2);
+    /** The option that enables links. Without it, nodes use Artery alone. */
+    static final String LINKS = "-Dmurmuration.links.enabled=on";
+
     private static final int TERMINATED = 143;
 
     private final List<JvmNode> nodes = new ArrayList<>();
@@ -70,6 +73,11 @@ final class TallyNodes {
     static void awaitTerminated(JvmNode node) {
         assertThat(node.awaitExit(LONG)).as(node.output()).isEqualTo(TERMINATED);
         assertThat(node.output()).doesNotContain("halting the JVM");
+    }
+
+    /** Waits until a node has opened a link in its current run. */
+    static void awaitLink(JvmNode node) {
+        await().atMost(LONG).until(() -> node.printed().contains("Opened a TCP link"));
     }
 
     /** The nodes' addresses, in the format of the option. */

@@ -26,12 +26,17 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends other nodes this node's address and {@code Link} port through Artery, and opens links. Of two nodes, the one
- * with the lower address connects.
+ * Receives the addresses that other nodes announce. If links are enabled, it also sends them this node's {@code Link}
+ * port through Artery, and opens links. Of two nodes, the one with the lower address connects.
  */
 final class LinkActor {
     /** The actor's name under {@code /system/murmuration}; not a valid group name. */
     static final String NAME = "~links";
+
+    private static final String ENABLED = "murmuration.links.enabled";
+    private static final String PORT = "murmuration.links.port";
+    private static final String BIND_PORT = "murmuration.links.bind-port";
+    private static final String TRANSPORT = "pekko.remote.artery.transport";
 
     /** Requests a link to the process at this Artery {@code host:port}, because a message found none. */
     record Want(String address) {}
@@ -46,6 +51,7 @@ final class LinkActor {
     private final @Nullable LinkPort port;
 
     private final NodeRpc.LinkAt announcement;
+    private final LinkFallbacks fallbacks;
 
     private LinkActor(
             ActorContext<Object> context,
@@ -63,7 +69,10 @@ final class LinkActor {
         this.self = new Peer(node, links.token);
         this.address = address;
         this.port = port;
-        this.announcement = new NodeRpc.LinkAt(address, port == null ? 0 : port.port());
+        this.announcement = new NodeRpc.LinkAt(
+                address,
+                port == null ? 0 : advertised(context.getSystem().settings().config(), port));
+        this.fallbacks = new LinkFallbacks(announcement);
     }
 
     /**
@@ -93,29 +102,73 @@ final class LinkActor {
             try {
                 port = port(context, links, host, self);
             } catch (IOException e) {
-                context.getLog().warn("Links are unavailable, so all messages use Artery: {}", e.getMessage());
+                context.getLog().warn("[{}] all messages use Artery instead of links: {}", node, e.getMessage());
             }
             return new LinkActor(context, links, node, self, port, remoteActor, onAddress).running();
         });
     }
 
+    /**
+     * Opens the port, or returns null if the configuration does not ask for links.
+     *
+     * @throws IOException with the cause and the remedy, if it asks for links that cannot be used
+     */
     private static @Nullable LinkPort port(ActorContext<Object> context, Links links, String host, String self)
             throws IOException {
-        EventLoop loop = EventLoop.home();
         Config config = context.getSystem().settings().config();
-        if (loop == null || !wanted(config)) {
+        if (!isWanted(config)) {
             return null;
         }
-        return new LinkPort(
-                links, self, new InetSocketAddress(bind(config, host), config.getInt("murmuration.links.port")), loop);
+        EventLoop loop = EventLoop.home();
+        if (loop == null) {
+            throw new IOException("murmuration.loops does not run event loops. Remove its executor setting, or set "
+                    + ENABLED + " = off.");
+        }
+        int advertised = portNumber(config, PORT);
+        boolean mapped = !config.getString(BIND_PORT).isEmpty();
+        InetSocketAddress at =
+                new InetSocketAddress(bind(config, host), mapped ? portNumber(config, BIND_PORT) : advertised);
+        try {
+            return new LinkPort(links, self, at, loop);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot listen on " + at.getHostString() + ":" + at.getPort() + " (" + e.getMessage()
+                            + "). Stop the process that uses the port, or change " + (mapped ? BIND_PORT : PORT) + ".",
+                    e);
+        }
     }
 
-    /** Whether to use links. They are unencrypted, so they are used only if Artery uses plain TCP. */
-    static boolean wanted(Config config) {
-        String key = "pekko.remote.artery.transport";
-        return config.getBoolean("murmuration.links.enabled")
-                && config.hasPath(key)
-                && config.getString(key).equals("tcp");
+    /**
+     * Whether links are enabled.
+     *
+     * @throws IOException if the settings contradict each other
+     */
+    static boolean isWanted(Config config) throws IOException {
+        if (!config.getBoolean(ENABLED)) {
+            if (!config.getString(PORT).equals("0")) {
+                throw new IOException(PORT + " is " + config.getString(PORT) + ", but " + ENABLED
+                        + " is off, which is the default. Set it to on, or remove the port.");
+            }
+            return false;
+        }
+        if (!config.getString(TRANSPORT).equals("tcp")) {
+            throw new IOException("links are not encrypted, so they need " + TRANSPORT + " = tcp, but it is "
+                    + config.getString(TRANSPORT) + ". Set " + ENABLED + " = off.");
+        }
+        return true;
+    }
+
+    private static int portNumber(Config config, String key) throws IOException {
+        String value = config.getString(key);
+        if (!value.matches("\\d{1,5}") || Integer.parseInt(value) > 65_535) {
+            throw new IOException(key + " is \"" + value + "\". Set it to a port from 0 to 65535.");
+        }
+        return Integer.parseInt(value);
+    }
+
+    private static int advertised(Config config, LinkPort port) throws IOException {
+        int configured = portNumber(config, PORT);
+        return configured == 0 ? port.port() : configured;
     }
 
     private static String bind(Config config, String own) throws IOException {
@@ -130,12 +183,17 @@ final class LinkActor {
 
     private Behavior<Object> running() {
         ActorRef<Object> me = context.getSelf();
-        links.wanted(address -> me.tell(new Want(address)));
+        if (port != null) {
+            links.wanted(address -> me.tell(new Want(address)));
+        }
         return Behaviors.receive(Object.class)
                 .onMessage(Want.class, want -> {
                     if (port != null) {
                         port.dialAgain(want.address());
                     }
+                    fallbacks
+                            .fellBack(want.address(), System.nanoTime())
+                            .ifPresent(warning -> context.getLog().warn("[{}] {}", self.node(), warning));
                     return tell(want.address());
                 })
                 .onMessage(Wire.class, this::on)
@@ -160,6 +218,7 @@ final class LinkActor {
             return Behaviors.same();
         }
         onAddress.accept(wire.from().node(), at.address());
+        fallbacks.announced(wire.from().node(), at, System.nanoTime());
         if (port == null || at.port() == 0) {
             return Behaviors.same();
         }

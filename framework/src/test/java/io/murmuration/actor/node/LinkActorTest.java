@@ -1,52 +1,31 @@
 package io.murmuration.actor.node;
 
+import static io.murmuration.actor.node.End.ARTERY;
+import static io.murmuration.actor.node.End.BESIDE;
+import static io.murmuration.actor.node.End.SLOW;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.murmuration.actor.Wire;
-import io.murmuration.actor.codec.CodecUserTest;
-import io.murmuration.actor.dispatch.EventLoop;
-import io.murmuration.actor.format.WireSamples;
-import io.murmuration.actor.transport.GroupEndpoints;
-import io.murmuration.actor.transport.Links;
-import io.murmuration.actor.transport.OutboundRoutes;
-import io.murmuration.core.model.NodeRpc;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests two ActorSystems that communicate through Artery, and through links where possible. */
 @Timeout(120)
 class LinkActorTest {
-    private static final Config DEFAULTS = ConfigFactory.load();
-    private static final String BESIDE = "beside";
-    private static final String ARTERY = "artery";
-    private static final String SLOW = "# begins when its loop has gone on with another thread";
+    private static final String ON = "murmuration.links.enabled = on\n";
 
     private final List<End> ends = new ArrayList<>();
 
@@ -173,155 +152,89 @@ class LinkActorTest {
     }
 
     @Test
-    void noneIsMadeWhereArteryIsEncryptedOrUsesUdp() {
-        assertThat(LinkActor.wanted(DEFAULTS)).isTrue();
+    void aLinkConnectsToTheAdvertisedPortAndIsAcceptedOnTheBoundOne() throws Exception {
+        try (Passage to1 = new Passage();
+                Passage to2 = new Passage()) {
+            End n1 = end("murmuration.links { port = %d, bind-port = %d }".formatted(to1.port(), to1.exit()), 0);
+            End n2 = end("murmuration.links { port = %d, bind-port = %d }".formatted(to2.port(), to2.exit()), 0);
+            n1.knows("n2", n2);
+
+            n1.sayUntilHeard("n2", n2, BESIDE);
+
+            assertThat(to1.connections() + to2.connections()).isPositive();
+        }
+    }
+
+    @Test
+    void aNodeWarnsOfAPeerWithoutLinks() {
+        End n1 = end("", 0);
+        End n2 = end("murmuration.links.enabled = off", 0);
+        n1.knows("n2", n2);
+        n2.knows("n1", n1);
+        List<String> warnings = new CopyOnWriteArrayList<>();
+
+        LoggingTestKit.warn("instead of a link")
+                .withCustom(event -> warnings.add(event.message()))
+                .expect(
+                        n1.system,
+                        () -> await().atMost(Duration.ofSeconds(60))
+                                .until(
+                                        () -> {
+                                            n1.say("n2", "hello");
+                                            n2.say("n1", "hello");
+                                            return warnings;
+                                        },
+                                        seen -> !seen.isEmpty()));
+
+        assertThat(warnings.get(0)).startsWith("[n1] messages to n2 use Artery instead of a link: n2 offers no link.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "murmuration.links { enabled = off, port = 25521 } | is 25521, but murmuration.links.enabled is off",
+                "murmuration.links.port = 70000                    | murmuration.links.port is \"70000\". Set it to",
+                "murmuration.links.bind-port = any                 | murmuration.links.bind-port is \"any\". Set it",
+                "murmuration.loops.executor = fork-join-executor   | murmuration.loops does not run event loops"
+            })
+    void aNodeWarnsOfLinksThatItCannotUseAndUsesArtery(String config, String warning) {
+        End n1 = end("", 0);
+        End n2 = new End("n2", 0, ON + config);
+        ends.add(n2);
+
+        LoggingTestKit.warn(warning).expect(n2.system, n2::listen);
+
+        n1.knows("n2", n2);
+        n1.sayUntilHeard("n2", n2, ARTERY);
+        n2.sayUntilHeard("n1", n1, ARTERY);
+    }
+
+    @Test
+    void aNodeWarnsOfAPortThatIsTaken() throws Exception {
+        try (Passage taken = new Passage()) {
+            End n1 = new End("n1", 0, ON + "murmuration.links.port = " + taken.port());
+            ends.add(n1);
+
+            LoggingTestKit.warn("cannot listen on 127.0.0.1:" + taken.port()).expect(n1.system, n1::listen);
+        }
+    }
+
+    @Test
+    void noLinkIsOpenedWhereArteryIsEncryptedOrUsesUdp() throws Exception {
+        Config links = ConfigFactory.parseString(ON).withFallback(ConfigFactory.load());
+        assertThat(LinkActor.isWanted(ConfigFactory.load())).as("by default").isFalse();
+        assertThat(LinkActor.isWanted(links)).isTrue();
         for (String otherwise : List.of("tls-tcp", "aeron-udp")) {
-            assertThat(LinkActor.wanted(ConfigFactory.parseString("pekko.remote.artery.transport = " + otherwise)
-                            .withFallback(DEFAULTS)))
-                    .isFalse();
+            Config config = ConfigFactory.parseString("pekko.remote.artery.transport = " + otherwise);
+            assertThatThrownBy(() -> LinkActor.isWanted(config.withFallback(links)))
+                    .hasMessageContainingAll("not encrypted", otherwise, "Set murmuration.links.enabled = off");
         }
     }
 
     private End end(String config, int port) {
-        String name = "n" + (ends.size() + 1);
-        End end = new End(
-                name,
-                "pekko.actor.provider = cluster\n" + "pekko.remote.artery.canonical { hostname = \"127.0.0.1\", port = "
-                        + port + " }\n" + config);
+        End end = new End("n" + (ends.size() + 1), port, ON + config);
         ends.add(end);
-        return end;
-    }
-
-    /** A proxy for a node's Artery port. */
-    private static final class Passage implements AutoCloseable {
-        private final ExecutorService threads = Executors.newCachedThreadPool();
-        private final ServerSocket entrance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        private final List<Socket> sockets = new CopyOnWriteArrayList<>();
-        private final AtomicInteger lives = new AtomicInteger();
-        private final int exit;
-
-        Passage() throws IOException {
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                exit = free.getLocalPort();
-            }
-            var unused = threads.submit(this::take);
-        }
-
-        private boolean take() throws IOException {
-            while (!entrance.isClosed()) {
-                Socket in = entrance.accept();
-                Socket out = new Socket(InetAddress.getLoopbackAddress(), exit);
-                sockets.addAll(List.of(in, out));
-                int life = lives.get();
-                var unusedThere = threads.submit(() -> pass(in, out, life));
-                var unusedBack = threads.submit(() -> pass(out, in, life));
-            }
-            return true;
-        }
-
-        private boolean pass(Socket from, Socket to, int life) throws IOException {
-            byte[] buffer = new byte[8_192];
-            for (int read = from.getInputStream().read(buffer);
-                    read >= 0;
-                    read = from.getInputStream().read(buffer)) {
-                if (life == lives.get()) {
-                    to.getOutputStream().write(buffer, 0, read);
-                }
-            }
-            if (life == lives.get()) {
-                to.close();
-            }
-            return true;
-        }
-
-        int port() {
-            return entrance.getLocalPort();
-        }
-
-        String config() {
-            return "pekko.remote.artery.bind { hostname = \"127.0.0.1\", port = " + exit + " }";
-        }
-
-        /** Drops all further data on the existing connections. */
-        void forget() {
-            lives.incrementAndGet();
-        }
-
-        @Override
-        public void close() throws IOException {
-            entrance.close();
-            for (Socket socket : sockets) {
-                socket.close();
-            }
-            threads.shutdownNow();
-        }
-    }
-
-    private static final class End {
-        final Links links = new Links();
-        final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-        final ActorSystem<Void> system;
-        final NodeDirectory addresses;
-        final Address artery;
-        final String address;
-        final OutboundRoutes routes;
-
-        End(String name, String config) {
-            system = CodecUserTest.system(config);
-            artery = ((ExtendedActorSystem) system.classicSystem()).provider().getDefaultAddress();
-            address = artery.getHost().get() + ":" + artery.getPort().get();
-            addresses = new NodeDirectory(system, links);
-            ActorRef<Object> nobody = system.ignoreRef();
-            routes = addresses.of("bank", nobody, system.ignoreRef(), system.ignoreRef());
-            ActorRef<Void> unused = system.systemActorOf(
-                    Behaviors.setup(context -> {
-                        GroupEndpoints endpoints = new GroupEndpoints(context);
-                        endpoints.add("bank");
-                        endpoints.leadsTo("bank/" + GroupEndpoints.LOG, context.spawn(ear(ARTERY), ARTERY));
-                        links.leadsTo("bank/" + GroupEndpoints.LOG, context.spawn(ear(BESIDE), BESIDE));
-                        Behavior<Object> actor = LinkActor.create(links, name, addresses::links, addresses::told);
-                        context.spawn(
-                                config.contains(SLOW) ? late(actor) : actor,
-                                LinkActor.NAME,
-                                DispatcherSelector.fromConfig("murmuration.loops"));
-                        return Behaviors.empty();
-                    }),
-                    "murmuration",
-                    Props.empty());
-        }
-
-        private static Behavior<Object> late(Behavior<Object> actor) {
-            return Behaviors.setup(context -> {
-                await().pollInSameThread().until(() -> EventLoop.current() == null);
-                return actor;
-            });
-        }
-
-        private Behavior<Wire> ear(String way) {
-            return Behaviors.receiveMessage(wire -> {
-                heard.add(way + " " + ((NodeRpc.Left) wire.body()).name());
-                return Behaviors.same();
-            });
-        }
-
-        void knows(String name, End other) {
-            addresses.isAt(name, other.artery, true);
-        }
-
-        void say(String name, String what) {
-            routes.log(name).tell(new Wire(null, WireSamples.N1, new NodeRpc.Left(what)));
-        }
-
-        void sayUntilHeard(String name, End other, String way) {
-            await().atMost(Duration.ofSeconds(60)).until(() -> {
-                say(name, "hello");
-                return (way + " hello").equals(other.heard.poll(100, TimeUnit.MILLISECONDS));
-            });
-            await().until(() -> other.heard.poll(100, TimeUnit.MILLISECONDS) == null);
-        }
-
-        void stop() {
-            ActorTestKit.shutdown(system);
-        }
+        return end.listen();
     }
 }
