@@ -7,6 +7,7 @@ import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
+import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.bootstrap.management.ManagementServer;
 import io.murmuration.bootstrap.tls.TlsSettings;
 import io.murmuration.persistence.MurmurationStorage;
@@ -109,6 +110,7 @@ public final class MurmurationNode implements AutoCloseable {
         }
         MurmurationNode node = new MurmurationNode(create(secured));
         try {
+            NodeMetrics.of(node.system); // Pekko Management would hide the message about an invalid setting.
             node.openStorage(config);
             ClientReaper.start(node.system.classicSystem(), clientTimeout);
             if (management) {
