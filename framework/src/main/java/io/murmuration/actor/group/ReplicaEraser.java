@@ -220,6 +220,7 @@ public final class ReplicaEraser {
     /** The refusal to remove the replica of a member. */
     public static IllegalStateException stillMember(String group, String node) {
         return new IllegalStateException("According to its data, " + node + " is a member of group " + group
-                + ", which relies on it. Call members().remove(\"" + node + "\") first, or delete the group.");
+                + ", which relies on it. Call members().remove(\"" + node + "\") first, or run \"murmuration members"
+                + " remove " + node + "\", or delete the group.");
     }
 }

@@ -237,13 +237,13 @@ public final class Explainer {
             group(
                     Kind.OVERLOADED,
                     waiting + "the leader is overloaded (last refusal: " + last
-                            + "). Reduce the load, and call explain() on the leader.");
+                            + "). Reduce the load, and run explain on the leader.");
         } else if (gateway.leader() == null) {
             group(Kind.NOT_ANSWERED, waiting + "no leader is known to send it to (last refusal: " + last + ").");
         } else if (asked != null) {
             group(
                     Kind.NOT_ANSWERED,
-                    waiting + "it was sent to " + asked + ", which has not responded. Call explain()"
+                    waiting + "it was sent to " + asked + ", which has not responded. Run explain"
                             + " on " + gateway.leader()
                             + ".");
         } else {
@@ -261,7 +261,7 @@ public final class Explainer {
                     String.format(
                             Locale.ROOT,
                             "This node's log ends at index %,d, but for %s nothing after index %,d is known to be"
-                                    + " committed. Call explain() on the leader, %s, for the reason.",
+                                    + " committed. Run explain on the leader, %s, for the reason.",
                             log.last().index(),
                             seconds(waited),
                             log.commit(),

@@ -129,21 +129,24 @@ record FollowerExplainer(
 
     private String remedy() {
         if (follower.feeding() == Feeding.DAMAGED) {
-            return ". Stop it, empty its data directory, restart it and call Membership.replace for it.";
+            return ". Stop it, empty its data directory, restart it and replace it: run \"murmuration members"
+                    + " replace\" or call Membership.replace.";
         }
         if (silence() >= SILENT_TIMEOUTS * timeout) {
             return ". Check that it is running, has started this group and is reachable from this node.";
         }
         if (follower.silence() >= LOG_SILENT_TIMEOUTS * timeout || (heard != null && !heard.well())) {
-            return ". Check its disk, and call explain() on it.";
+            return ". Check its disk, and run explain on it.";
         }
         return switch (follower.feeding()) {
-            case LACKS -> ". It cannot catch up until this node has a snapshot; call requestSnapshot() on this node.";
+            case LACKS ->
+                ". It cannot catch up until this node has a snapshot; run \"murmuration snapshot\" or"
+                        + " call requestSnapshot() on this node.";
             case OFFERED -> ". Check that node's log output for the reason.";
             case PULLS -> ". Wait; if it takes too long, check the network and its disk.";
             default ->
                 follower.stillness() >= STILL_TIMEOUTS * timeout
-                        ? ". Check its disk, and call explain() on it."
+                        ? ". Check its disk, and run explain on it."
                         : ". Wait; if the gap grows, reduce the load or give it a faster disk.";
         };
     }

@@ -143,7 +143,7 @@ final class Follower {
                         "%s, the leader of term %d, excludes this node from replication and the quorum, because it"
                                 + " has lost entries that it acknowledged up to index %,d. Its disk was restored or"
                                 + " corrupted. Stop it, empty its data directory, start it again, and call"
-                                + " members().replace(\"%s\").",
+                                + " members().replace(\"%s\") or run \"murmuration members replace\".",
                         leader,
                         term,
                         said.acknowledged(),

@@ -420,7 +420,7 @@ final class Replication {
         state.emit(new Effect.Warn(progress.peer() + " " + what + " in term " + term
                 + ". Its disk was restored or corrupted, so it is excluded from replication and the quorum until the"
                 + " next term. Stop it, empty its data directory, start it again, and call members().replace with its"
-                + " name."));
+                + " name, or run \"murmuration members replace\"."));
     }
 
     private long timeout() {

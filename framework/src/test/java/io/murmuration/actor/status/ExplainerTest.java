@@ -107,7 +107,7 @@ class ExplainerTest {
                         "durable on n1 and n2,",
                         "n5 responds to heartbeats, but its Log actor has not responded" + " for 3.");
         assertThat(situation.sentences(Kind.MEMBER_BEHIND))
-                .anyMatch(sentence -> sentence.endsWith("Check its disk, and call explain() on it."));
+                .anyMatch(sentence -> sentence.endsWith("Check its disk, and run explain on it."));
     }
 
     @Test
@@ -122,7 +122,7 @@ class ExplainerTest {
 
         assertThat(situation.sentence(Kind.NOT_COMMITTED))
                 .matches("This node's log ends at index 2, but for 2\\.\\d s nothing after index 1 is known to be"
-                        + " committed\\. Call explain\\(\\) on the leader, n2, for the reason\\.");
+                        + " committed\\. Run explain on the leader, n2, for the reason\\.");
     }
 
     @Test
@@ -252,7 +252,7 @@ class ExplainerTest {
         assertThat(situation.sentence(Kind.MEMBER_BEHIND))
                 .isEqualTo("n3 has lost entries that it had acknowledged, so the leader neither replicates to it nor"
                         + " counts it toward a quorum in this term. Stop it, empty its data directory, restart it and"
-                        + " call Membership.replace for it.");
+                        + " replace it: run \"murmuration members replace\" or call Membership.replace.");
     }
 
     @Test
@@ -263,7 +263,7 @@ class ExplainerTest {
 
         assertThat(situation.sentence(Kind.MEMBER_BEHIND))
                 .isEqualTo("n4 responds, but reports that it is shutting down or that its disk, Log actor or fold is"
-                        + " stalled. Check its disk, and call explain() on it.");
+                        + " stalled. Check its disk, and run explain on it.");
     }
 
     @Test
@@ -295,7 +295,8 @@ class ExplainerTest {
                         + " Wait");
         assertThat(situation.sentence(Kind.MEMBER_BEHIND))
                 .isEqualTo("n3 needs entries that this node no longer has, and there is no snapshot to offer. It"
-                        + " cannot catch up until this node has a snapshot; call requestSnapshot() on this node.");
+                        + " cannot catch up until this node has a snapshot; run \"murmuration snapshot\" or"
+                        + " call requestSnapshot() on this node.");
     }
 
     @Test
@@ -423,7 +424,7 @@ class ExplainerTest {
         List<Effect> sent = client.received("n2", new ClientRpc.Opened(open.life(), 9), asked);
         situation.gateway = client.view(asked + T.toNanos());
         assertThat(situation.sentence(Kind.NOT_ANSWERED))
-                .endsWith("it was sent to n2, which has not responded. Call explain() on n2.");
+                .endsWith("it was sent to n2, which has not responded. Run explain on n2.");
 
         ClientRpc.Propose propose = (ClientRpc.Propose) said(sent);
         client.received(
