@@ -27,7 +27,7 @@ final class PortOptions {
             names = "--management-port",
             paramLabel = "PORT",
             defaultValue = "" + NodeSpec.MANAGEMENT_PORT,
-            description = "The first management port, for health checks. Default: ${DEFAULT-VALUE}.")
+            description = "The first management port, for health checks and the admin API. Default: ${DEFAULT-VALUE}.")
     private int management = NodeSpec.MANAGEMENT_PORT;
 
     List<NodeSpec> nodes(int count) {

@@ -61,7 +61,8 @@ final class UpCommand implements Callable<Integer> {
         fleet.startAll();
         for (NodeSpec node : fleet.nodes()) {
             fleet.awaitReady(node.id(), READY_WITHIN);
-            console.say(node.id() + " is listening at " + node.url() + "/");
+            console.say(node.id() + " is listening at " + node.url() + "/ (management http://" + node.host() + ":"
+                    + node.managementPort() + "/)");
         }
         String leader = Books.awaitLeader(fleet.urls(), LEADER_WITHIN)
                 .map(id -> id + " is the leader.")

@@ -11,7 +11,7 @@ import java.util.List;
  * @param host the interface
  * @param httpPort the port of the bank's HTTP API
  * @param remotingPort the port for traffic between nodes
- * @param managementPort the port for health checks
+ * @param managementPort the port for health checks and the admin API
  */
 public record NodeSpec(String id, String host, int httpPort, int remotingPort, int managementPort) {
     /** The default HTTP port of the first node. */
