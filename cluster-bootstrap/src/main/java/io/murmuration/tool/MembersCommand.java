@@ -11,7 +11,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The {@code murmuration members} command. */
-@Command(name = "members", description = "Lists or changes a group's members. The default timeout is 5m.")
+@Command(
+        name = "members",
+        description = "Lists or changes a group's members. The default timeout is 5m.",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  murmuration members add n4 --url http://10.0.0.1:7626",
+            "  murmuration members set n1 n2 n4 --url http://10.0.0.1:7626"
+        })
 final class MembersCommand extends RemoteCommand {
     enum Action {
         LIST,

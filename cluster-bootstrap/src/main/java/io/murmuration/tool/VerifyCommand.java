@@ -11,11 +11,11 @@ import picocli.CommandLine.Command;
 @Command(
         name = "verify",
         description = "Compares a hash of every member's whole state at one index. Exits with 1 if a member differs or"
-                + " does not answer. The default timeout is 2m.")
+                + " does not answer. The default timeout is 5m.")
 final class VerifyCommand extends RemoteCommand {
     @Override
     Duration defaultTimeout() {
-        return Duration.ofMinutes(2);
+        return Duration.ofMinutes(5);
     }
 
     @Override
