@@ -42,7 +42,7 @@ record FolderFacts(
     private static final String RECORDS_REMEDY =
             "A node cannot start this group from these records. Leave the node stopped; its groups continue on the"
                     + " other members. Then start it with an empty data directory and replace the old member"
-                    + " (members().replace).";
+                    + " (\"murmuration members replace\", or members().replace).";
     private static final String NO_STATE_REMEDY =
             "The node starts this group without a state and fetches it from another member automatically while a"
                     + " majority is running; a single-node group cannot recover this way. If"

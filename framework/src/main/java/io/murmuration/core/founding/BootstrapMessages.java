@@ -41,7 +41,7 @@ final class BootstrapMessages {
                 + " its old identity, and the group continues without it while a majority of the voters is running."
                 + " Start " + node + " with its own, most recent data directory, never with an older copy,"
                 + " which would have forgotten votes and acknowledgements. Or call"
-                + " members().replace(\"" + node + "\") to replace the lost disk with this one.";
+                + " members().replace(\"" + node + "\") to replace the lost disk with this one." + orRun(node);
     }
 
     static String anotherGroup(String node, UUID own, UUID other) {
@@ -53,7 +53,11 @@ final class BootstrapMessages {
         String node = from.node();
         return "The group knows " + known + ", but " + from + " asks to take part: the disk of " + node
                 + " was lost or replaced, or two processes use the name " + node + ". To admit it under that name,"
-                + " call members().replace(\"" + node + "\").";
+                + " call members().replace(\"" + node + "\")." + orRun(node);
+    }
+
+    private static String orRun(String node) {
+        return " The command for that is \"murmuration members replace " + node + "\".";
     }
 
     static String notBootstrapped(String node) {
@@ -73,7 +77,8 @@ final class BootstrapMessages {
                 + ", voters " + String.join(", ", duplicate.members().votingNodes()) + ") already has " + self
                 + " as a member, with an earlier disk. This replica serves nothing and keeps its data. Move its data"
                 + " directory away, start it with murmuration.found = never, and call members().replace(\"" + self
-                + "\"). To run it as a separate group instead, remove the others' addresses and restart it with"
+                + "\")." + orRun(self)
+                + " To run it as a separate group instead, remove the others' addresses and restart it with"
                 + " murmuration.keep-history = " + token + ".";
     }
 
