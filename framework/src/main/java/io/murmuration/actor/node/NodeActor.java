@@ -7,6 +7,8 @@ import io.murmuration.actor.dispatch.ActorNames;
 import io.murmuration.actor.dispatch.ElasticPool;
 import io.murmuration.actor.gateway.GatewayHandle;
 import io.murmuration.actor.group.TombstoneActor;
+import io.murmuration.actor.transport.ArteryWatchdog;
+import io.murmuration.actor.transport.DeadLetterForwarder;
 import io.murmuration.actor.transport.GroupEndpoints;
 import io.murmuration.actor.transport.InboundRoutes;
 import io.murmuration.actor.transport.Links;
@@ -31,6 +33,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent.MemberEvent;
 import org.apache.pekko.cluster.ClusterEvent.ReachabilityEvent;
@@ -148,7 +151,10 @@ final class NodeActor {
                 LivenessActor.create(listensOnTcp() ? addresses::whereIs : name -> Optional.empty(), timeout),
                 LivenessActor.NAME,
                 DispatcherSelector.sameAsParent());
-        warnOfRefCompression();
+        if (listensOnTcp()) {
+            Adapter.actorOf(context, ArteryWatchdog.props(links), ArteryWatchdog.NAME);
+        }
+        adaptToRefCompression();
         warnOfSharedThreads();
         String provider = context.getSystem().settings().config().getString("pekko.actor.provider");
         if (provider.equals("cluster") || provider.contains("ClusterActorRefProvider")) {
@@ -171,21 +177,18 @@ final class NodeActor {
         return Behaviors.setup(context -> new NodeActor(context, failed).running());
     }
 
-    /**
-     * Warns if Artery compresses actor references. A message for a group that has not started yet resolves to no actor.
-     * Artery enters that dead reference into its compression table, and this node then receives no more messages,
-     * because they address it by path, without a uid.
-     */
-    private void warnOfRefCompression() {
+    /** If Artery compresses actor references, starts the {@link DeadLetterForwarder} and warns of its cost. */
+    private void adaptToRefCompression() {
         String key = "pekko.remote.artery.advanced.compression.actor-refs.max";
         Config config = context.getSystem().settings().config();
         if (config.hasPath(key)
                 && !config.getString(key).equals("off")
                 && !config.getString(key).equals("false")) {
+            Adapter.actorOf(context, DeadLetterForwarder.props(), DeadLetterForwarder.NAME);
             context.getLog()
                     .warn(
-                            "{} is {}, so a node that receives messages during startup stops receiving them about a"
-                                    + " minute later. Set it to off.",
+                            "{} is {}, so a node that receives messages during startup later receives them through"
+                                    + " dead letters, which is slower. Set it to off.",
                             key,
                             config.getString(key));
         }
