@@ -38,15 +38,21 @@ final class ReprCodec {
         @Nullable
         StoredObject metadata =
                 repr.metadata().isDefined() ? encodeObject(repr.metadata().get()) : null;
-        byte[] writer = utf8(repr.writerUuid());
-        byte[] adapter = utf8(repr.manifest());
+        return encode(new Parts(repr.timestamp(), repr.writerUuid(), repr.manifest(), metadata, payload));
+    }
+
+    static EventBytes encode(Parts parts) {
+        StoredObject payload = parts.payload();
+        StoredObject metadata = parts.metadata();
+        byte[] writer = utf8(parts.writer());
+        byte[] adapter = utf8(parts.adapter());
         byte[] manifest = utf8(payload.manifest());
         byte[] metadataManifest = metadata == null ? new byte[0] : utf8(metadata.manifest());
         int metadataBytes =
                 metadata == null ? 0 : 3 * Integer.BYTES + metadataManifest.length + metadata.bytes().length;
         ByteBuffer head =
                 ByteBuffer.allocate(FIXED_BYTES + writer.length + adapter.length + manifest.length + metadataBytes);
-        head.put(FORMAT).putLong(repr.timestamp());
+        head.put(FORMAT).putLong(parts.timestamp());
         Checkpoint.putName(head, writer);
         Checkpoint.putName(head, adapter);
         head.put((byte) (metadata == null ? 0 : 1));

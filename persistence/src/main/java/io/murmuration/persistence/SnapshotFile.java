@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.zip.Checksum;
@@ -63,8 +62,24 @@ final class SnapshotFile {
 
     static void write(Disk.File file, SnapshotRecord snapshot, Supplier<? extends Checksum> checksums)
             throws IOException {
+        List<ByteBuffer> blocks = snapshot.state().blocks();
+        int largest = blocks.stream().mapToInt(ByteBuffer::remaining).max().orElse(0);
+        BlockWriter writer = writeHead(file, snapshot, snapshot.state().size(), largest, checksums);
+        for (ByteBuffer content : blocks) {
+            writer.write(content);
+        }
+    }
+
+    /** Writes the head of a snapshot whose state has the given size. The caller then writes the blocks. */
+    static BlockWriter writeHead(
+            Disk.File file,
+            SnapshotRecord snapshot,
+            long stateBytes,
+            int blockBytesMax,
+            Supplier<? extends Checksum> checksums)
+            throws IOException {
         Checksum checksum = checksums.get();
-        ByteBuffer head = encodeHead(snapshot);
+        ByteBuffer head = encodeHead(snapshot, stateBytes);
         ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
         prefix.putLong(MAGIC).putInt(VERSION).putInt(head.remaining());
         checksum.reset();
@@ -74,11 +89,25 @@ final class SnapshotFile {
         DiskIo.writeFully(file, prefix, 0);
         long position = PREFIX_BYTES + (long) head.remaining();
         DiskIo.writeFully(file, head, PREFIX_BYTES);
-        int number = 0;
-        List<ByteBuffer> blocks = snapshot.state().blocks();
-        int largest = blocks.stream().mapToInt(ByteBuffer::remaining).max().orElse(0);
-        ByteBuffer block = ByteBuffer.allocateDirect(BLOCK_HEAD_BYTES + largest);
-        for (ByteBuffer content : blocks) {
+        return new BlockWriter(file, checksum, position, blockBytesMax);
+    }
+
+    /** Appends the blocks of a state. */
+    static final class BlockWriter {
+        private final Disk.File file;
+        private final Checksum checksum;
+        private final ByteBuffer block;
+        private long position;
+        private int number;
+
+        private BlockWriter(Disk.File file, Checksum checksum, long position, int blockBytesMax) {
+            this.file = file;
+            this.checksum = checksum;
+            this.position = position;
+            this.block = ByteBuffer.allocateDirect(BLOCK_HEAD_BYTES + blockBytesMax);
+        }
+
+        void write(ByteBuffer content) throws IOException {
             int sum = blockChecksum(checksum, number++, content);
             block.clear();
             block.putInt(content.remaining()).putInt(sum).put(content.duplicate());
@@ -140,6 +169,12 @@ final class SnapshotFile {
                 new SnapshotState(none.asItIs(), none.serializerId(), none.manifest(), blocks));
     }
 
+    /** Receives the verified blocks of a state. */
+    @FunctionalInterface
+    interface BlockSink {
+        void accept(ByteBuffer block) throws IOException;
+    }
+
     /** Reads and checks all blocks of the state. {@code buffers} supplies a buffer for each block's length. */
     static void readBlocks(
             Disk.File file,
@@ -147,7 +182,7 @@ final class SnapshotFile {
             Head head,
             Supplier<? extends Checksum> checksums,
             IntFunction<ByteBuffer> buffers,
-            Consumer<ByteBuffer> sink)
+            BlockSink sink)
             throws IOException {
         Checksum checksum = checksums.get();
         ByteBuffer blockHead = ByteBuffer.allocate(BLOCK_HEAD_BYTES);
@@ -185,7 +220,7 @@ final class SnapshotFile {
         return (int) checksum.getValue();
     }
 
-    private static ByteBuffer encodeHead(SnapshotRecord snapshot) {
+    private static ByteBuffer encodeHead(SnapshotRecord snapshot, long stateBytes) {
         byte[] id = snapshot.persistenceId().getBytes(StandardCharsets.UTF_8);
         byte[] manifest = snapshot.state().manifest().getBytes(StandardCharsets.UTF_8);
         StoredObject metadata = snapshot.metadata();
@@ -206,7 +241,7 @@ final class SnapshotFile {
         head.put((byte) (snapshot.state().asItIs() ? 1 : 0));
         head.putInt(snapshot.state().serializerId());
         Checkpoint.putName(head, manifest);
-        return head.putLong(snapshot.state().size()).flip();
+        return head.putLong(stateBytes).flip();
     }
 
     private static Head decodeHead(ByteBuffer head, long end) {

@@ -136,13 +136,24 @@ final class SnapshotFolder {
 
     /** Stores a snapshot durably; one of the same persistence id and sequence number is replaced. */
     void save(SnapshotRecord snapshot) throws IOException {
+        save(snapshot, file -> SnapshotFile.write(file, snapshot, checksums));
+    }
+
+    /** Writes the content of a snapshot file. */
+    @FunctionalInterface
+    interface Content {
+        void writeTo(Disk.File file) throws IOException;
+    }
+
+    /** Like {@link #save(SnapshotRecord)}, for a state that is not in memory. */
+    void save(SnapshotRecord snapshot, Content content) throws IOException {
         requireUsable();
         Path target = pathOf(snapshot.persistenceId(), snapshot.sequenceNr());
         // Use a unique name, because an earlier actor instance in this process may still be writing a snapshot.
         Path temporary = folder.resolve(UUID.randomUUID() + UNFINISHED_SUFFIX);
         try {
             try (Disk.File file = disk.create(temporary)) {
-                SnapshotFile.write(file, snapshot, checksums);
+                content.writeTo(file);
                 force(() -> file.force(true), temporary);
             }
             disk.rename(temporary, target);
@@ -283,7 +294,7 @@ final class SnapshotFolder {
         return matching;
     }
 
-    private Path pathOf(String persistenceId, long sequenceNr) {
+    Path pathOf(String persistenceId, long sequenceNr) {
         String name = new Name(persistenceId, sequenceNr).file();
         if (name.length() > NAME_LENGTH_MAX) {
             throw new StorageException("The persistence id " + persistenceId + " results in a file name"

@@ -18,6 +18,8 @@ final class Storage implements AutoCloseable {
     static final String LOCK_FILE = "lock";
     static final String JOURNAL_FOLDER = "journal";
     static final String SNAPSHOT_FOLDER = "snapshots";
+    /** Exists while a tool fills a new directory, so that no node starts on a part of the data. */
+    static final String INCOMPLETE_FILE = "restore.incomplete";
     /**
      * The limit for the URL-encoded node name, which shares file names with a group name. A non-ASCII letter takes six
      * characters or more.
@@ -48,6 +50,11 @@ final class Storage implements AutoCloseable {
             createIfMissing(disk, absolute);
             Closeable lock = disk.lock(absolute.resolve(LOCK_FILE));
             try {
+                if (disk.exists(absolute.resolve(INCOMPLETE_FILE))) {
+                    throw new StorageException(
+                            "The data directory " + absolute + " holds a restore that was interrupted. Run"
+                                    + " murmuration restore again with this directory.");
+                }
                 return openLocked(disk, absolute, node, settings, lock);
             } catch (IOException | RuntimeException e) {
                 DiskIo.closeAfter(e, lock);
@@ -68,7 +75,7 @@ final class Storage implements AutoCloseable {
         }
     }
 
-    private static Storage openLocked(Disk disk, Path folder, String node, JournalSettings settings, Closeable lock)
+    static Storage openLocked(Disk disk, Path folder, String node, JournalSettings settings, Closeable lock)
             throws IOException {
         Identity known = Identity.read(disk, folder);
         if (known != null && !known.node().equals(node)) {
@@ -123,7 +130,7 @@ final class Storage implements AutoCloseable {
     }
 
     /** Fsyncs the parent even if the directory exists, because an earlier start may have crashed before doing so. */
-    private static void createIfMissing(Disk disk, Path folder) throws IOException {
+    static void createIfMissing(Disk disk, Path folder) throws IOException {
         Path parent = folder.getParent();
         if (disk.isFolder(folder)) {
             if (parent != null) {
@@ -143,7 +150,7 @@ final class Storage implements AutoCloseable {
         disk.forceFolder(parent);
     }
 
-    private static void requireName(String node) {
+    static void requireName(String node) {
         if (node.isBlank()
                 || URLEncoder.encode(node, StandardCharsets.UTF_8).length() > NODE_NAME_LENGTH_MAX
                 || node.chars().anyMatch(Character::isISOControl)) {

@@ -42,14 +42,17 @@ final class VolumeEntries {
         return names;
     }
 
+    /** Whether an entry of this name may be in a directory that counts as empty. */
+    static boolean hasVolumeName(String name) {
+        return PREFIXES.indexOf(name.charAt(0)) >= 0 || FILES.contains(name.toLowerCase(Locale.ROOT));
+    }
+
     private static boolean belongsToVolume(Disk disk, Path path, String name) throws IOException {
         if (SnapshotFolder.Name.of(name) != null) {
             // A persistence id may begin with a dot, so the name of a snapshot is not enough to tell.
             return name.startsWith("._") && isAppleDouble(disk, path);
         }
-        return PREFIXES.indexOf(name.charAt(0)) >= 0
-                || FILES.contains(name.toLowerCase(Locale.ROOT))
-                || (disk.isFolder(path) && SegmentId.numberOf(name) < 0);
+        return hasVolumeName(name) || (disk.isFolder(path) && SegmentId.numberOf(name) < 0);
     }
 
     private static boolean isAppleDouble(Disk disk, Path path) {

@@ -1,0 +1,238 @@
+package io.murmuration.persistence;
+
+import io.murmuration.persistence.JournalInspection.Event;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes to the data directory of a stopped node, for {@code murmuration restore} and {@code murmuration recover}. It
+ * holds the directory's lock, and streams snapshots in constant memory. Each method returns when its change is durable,
+ * and a crash leaves each change either complete or absent. Not thread-safe.
+ *
+ * @since 0.1.0
+ */
+public final class OfflineStorage implements AutoCloseable {
+    private static final JournalSettings SETTINGS =
+            JournalSettings.of(JournalSettings.SEGMENT_BYTES_DEFAULT, JournalSettings.QUEUE_BYTES_DEFAULT);
+
+    private final Disk disk;
+    private final Storage storage;
+    private @Nullable NewDirectory incomplete;
+
+    /** Produces the state of a snapshot. */
+    @FunctionalInterface
+    public interface Content {
+        /**
+         * Writes the whole state.
+         *
+         * @param out receives it
+         * @throws IOException if the state cannot be read or written
+         */
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    private OfflineStorage(Disk disk, Storage storage, @Nullable NewDirectory incomplete) {
+        this.disk = disk;
+        this.storage = storage;
+        this.incomplete = incomplete;
+    }
+
+    /**
+     * Opens an existing data directory, and recovers its journal as a start would.
+     *
+     * @param folder the directory
+     * @param node the node that owns it
+     * @return the storage, which the caller must close
+     * @throws StorageException if the directory is in use, unusable or corrupt
+     */
+    public static OfflineStorage open(Path folder, String node) {
+        Disk disk = MurmurationStorage.disks.apply(new LocalDisk());
+        return new OfflineStorage(disk, Storage.open(disk, folder, node, SETTINGS), null);
+    }
+
+    /**
+     * Checks that {@link #create} accepts a directory, without changing it.
+     *
+     * @param folder the directory
+     * @throws IOException if it cannot be listed
+     * @throws StorageException if it is not empty
+     */
+    public static void requireEmpty(Path folder) throws IOException {
+        NewDirectory unused =
+                new NewDirectory(new LocalDisk(), folder.toAbsolutePath().normalize());
+    }
+
+    /**
+     * Creates a data directory. No node starts on it before {@link #complete}, and closing it earlier removes it.
+     *
+     * @param folder a directory that is missing, empty, or left by an interrupted attempt
+     * @param node the node that is to own it
+     * @return the storage, which the caller must close
+     * @throws IOException if the directory cannot be written
+     * @throws StorageException if it is not empty or is in use
+     */
+    public static OfflineStorage create(Path folder, String node) throws IOException {
+        Disk disk = MurmurationStorage.disks.apply(new LocalDisk());
+        Path absolute = folder.toAbsolutePath().normalize();
+        Storage.requireName(node);
+        NewDirectory directory = new NewDirectory(disk, absolute);
+        Storage.createIfMissing(disk, absolute);
+        Closeable lock = disk.lock(absolute.resolve(Storage.LOCK_FILE));
+        try {
+            directory.begin();
+            return new OfflineStorage(disk, Storage.openLocked(disk, absolute, node, SETTINGS, lock), directory);
+        } catch (IOException | RuntimeException e) {
+            DiskIo.closeAfter(e, lock);
+            throw e;
+        }
+    }
+
+    /**
+     * Makes a directory from {@link #create} usable for a node.
+     *
+     * @throws IOException if the disk fails
+     */
+    public void complete() throws IOException {
+        NewDirectory directory = Objects.requireNonNull(incomplete, "The directory is complete.");
+        directory.complete();
+        incomplete = null;
+    }
+
+    /**
+     * {@return the highest sequence number ever stored; 0 if there is none}
+     *
+     * @param persistenceId the owner of the events
+     */
+    public long highestSequenceNr(String persistenceId) {
+        return await(storage.journal().highestSequenceNr(persistenceId));
+    }
+
+    /**
+     * Appends events atomically.
+     *
+     * @param persistenceId their owner
+     * @param events at least one, numbered consecutively after the highest sequence number
+     */
+    public void append(String persistenceId, List<Event> events) {
+        String writer = UUID.randomUUID().toString();
+        List<EventBytes> encoded = events.stream()
+                .map(event -> new ReprCodec.Parts(
+                        event.timestampMillis(),
+                        writer,
+                        "",
+                        null,
+                        new StoredObject(
+                                event.serializer(),
+                                event.manifest(),
+                                event.payload().array())))
+                .map(ReprCodec::encode)
+                .toList();
+        await(storage.journal()
+                .append(List.of(new AtomicAppend(persistenceId, events.get(0).sequenceNr(), encoded))));
+    }
+
+    /**
+     * Deletes the oldest events.
+     *
+     * @param persistenceId their owner
+     * @param toSequenceNr the last one to delete
+     */
+    public void deleteEvents(String persistenceId, long toSequenceNr) {
+        await(storage.journal().deleteTo(persistenceId, toSequenceNr));
+    }
+
+    /**
+     * Stores a snapshot that its owner loads as a {@code byte[][]}.
+     *
+     * @param persistenceId its owner
+     * @param sequenceNr its sequence number
+     * @param bytes the size of its state
+     * @param content writes exactly that many bytes
+     * @throws IOException if the content or the disk fails; nothing is stored then
+     */
+    public void saveSnapshot(String persistenceId, long sequenceNr, long bytes, Content content) throws IOException {
+        SnapshotRecord head = new SnapshotRecord(
+                persistenceId, sequenceNr, System.currentTimeMillis(), null, SnapshotState.of(new byte[0][]));
+        storage.snapshots().save(head, file -> {
+            SnapshotOutput out = new SnapshotOutput(
+                    SnapshotFile.writeHead(file, head, bytes, SnapshotOutput.BLOCK_BYTES, SETTINGS.checksums()), bytes);
+            content.writeTo(out);
+            out.finish();
+        });
+    }
+
+    /**
+     * {@return the size of a snapshot's state}
+     *
+     * @param persistenceId its owner
+     * @param sequenceNr its sequence number
+     * @throws IOException if it is missing or corrupt
+     */
+    public long snapshotBytes(String persistenceId, long sequenceNr) throws IOException {
+        Path path = storage.snapshots().pathOf(persistenceId, sequenceNr);
+        try (Disk.File file = disk.openForReading(path)) {
+            return SnapshotFile.readHead(file, path, SETTINGS.checksums()).stateBytes();
+        }
+    }
+
+    /**
+     * Copies a snapshot's state, verifying each block first.
+     *
+     * @param persistenceId its owner
+     * @param sequenceNr its sequence number
+     * @param out receives the state
+     * @throws IOException if it is missing or corrupt, or the stream fails
+     */
+    public void copySnapshot(String persistenceId, long sequenceNr, OutputStream out) throws IOException {
+        Path path = storage.snapshots().pathOf(persistenceId, sequenceNr);
+        ByteBuffer buffer = ByteBuffer.allocate(SnapshotFile.BLOCK_BYTES);
+        try (Disk.File file = disk.openForReading(path)) {
+            SnapshotFile.Head head = SnapshotFile.readHead(file, path, SETTINGS.checksums());
+            SnapshotFile.readBlocks(
+                    file,
+                    path,
+                    head,
+                    SETTINGS.checksums(),
+                    bytes -> buffer.clear().limit(bytes),
+                    block -> out.write(block.array(), block.arrayOffset(), block.remaining()));
+        }
+    }
+
+    /**
+     * Deletes all snapshots of one owner.
+     *
+     * @param persistenceId the owner
+     * @throws IOException if the disk fails
+     */
+    public void deleteSnapshots(String persistenceId) throws IOException {
+        storage.snapshots().delete(persistenceId, new SnapshotRange(0, Long.MAX_VALUE, 0, Long.MAX_VALUE));
+    }
+
+    /** Releases the directory, and removes it if it was created but not completed. */
+    @Override
+    public void close() throws IOException {
+        try (storage) {
+            if (incomplete != null) {
+                storage.journal().close();
+                incomplete.abandon();
+            }
+        }
+    }
+
+    private static <T extends @Nullable Object> T await(CompletionStage<T> stage) {
+        try {
+            return stage.toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof StorageException failure ? failure : e;
+        }
+    }
+}
