@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1.0
  */
 public final class Murmuration implements Extension {
-    private static final Set<String> HALTED_ROLES = Set.of("forked", "duplicate");
+    private static final Set<String> HALTED_ROLES = Set.of("forked", "duplicate", "superseded");
 
     private final NodeRuntime node;
     private final Map<String, Replica<?>> replicas = new ConcurrentHashMap<>();

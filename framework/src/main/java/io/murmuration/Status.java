@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *     non-voter that is being added or was removed). A replica that is not participating reports {@code recovering},
  *     {@code founding} (bootstrapping), {@code waiting} (the group exists, but this node lost its disk or has not been
  *     added yet), {@code stopped}, {@code stalled} (running, but not reporting its status), {@code forked} (members
- *     have conflicting histories) or {@code duplicate} (its group was bootstrapped by mistake)
+ *     have conflicting histories), {@code duplicate} (its group was bootstrapped by mistake) or {@code superseded} (its
+ *     group was recovered from another member)
  * @param term the current term
  * @param leader the leader known to this node, or null
  * @param last the index of the last entry in this node's log

@@ -3,6 +3,7 @@ package io.murmuration.actor;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Predecessors;
 import org.jspecify.annotations.Nullable;
 
 /** The messages of a group actor, from the replica's actors, other nodes ({@link Wire}), the node actor and itself. */
@@ -41,8 +42,9 @@ public interface GroupMessage {
      * The feature level in the Log has changed.
      *
      * @param level the level
+     * @param predecessors the groups that this one continues
      */
-    record LevelIs(int level) implements GroupMessage {}
+    record LevelIs(int level, Predecessors predecessors) implements GroupMessage {}
 
     /** The replica must stop and read its journal again. */
     record Restart(String why) implements GroupMessage {}

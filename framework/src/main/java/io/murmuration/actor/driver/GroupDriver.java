@@ -12,9 +12,11 @@ import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.ReplicaMetadata;
 import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.StoreRecord;
 import java.util.Collection;
@@ -148,7 +150,7 @@ public final class GroupDriver implements Founding.Port {
             reporter.announce(members);
             toMonitor(monitor -> monitor.membersAre(members));
         } else if (message instanceof GroupMessage.LevelIs m) {
-            toMonitor(monitor -> monitor.levelIs(m.level()));
+            toMonitor(monitor -> monitor.levelIs(m.level(), m.predecessors()));
         } else if (message instanceof GroupMessage.LeaderKnown m) {
             hasLeader = m.known();
             if (hasLeader && !members.equals(Members.NONE)) {
@@ -199,6 +201,8 @@ public final class GroupDriver implements Founding.Port {
             host.toLog(new LogMessage.Met(met.get()));
         } else if (rpc instanceof FoundingRpc.Knows known) {
             host.toLog(new LogMessage.Strays(from.node(), known.group()));
+        } else if (rpc instanceof FoundingRpc.HoldsBackup backup) {
+            host.toLog(new LogMessage.Strays(from.node(), new UUID(backup.origin(), 0)));
         }
     }
 
@@ -323,8 +327,17 @@ public final class GroupDriver implements Founding.Port {
     public void join(UUID id, Peer self, Members initial) {
         boolean firstTime = journal.group() == null;
         if (firstTime) {
-            journal =
-                    new Recovered(self.incarnation(), id, journal.ballot(), journal.base(), initial, journal.entries());
+            ReplicaMetadata metadata = new ReplicaMetadata(
+                    0, Lineage.EMPTY, null, null, journal.metadata().restored());
+            journal = new Recovered(
+                    self.incarnation(),
+                    id,
+                    journal.ballot(),
+                    journal.base(),
+                    initial,
+                    initial,
+                    journal.entries(),
+                    metadata);
             host.log().info("[{}/{}] joined group id={} members={}", settings.group(), self, id, initial.voters());
         }
         replica = new ReplicaId(settings.group(), id, self);

@@ -55,7 +55,7 @@ final class LogRouter implements Port {
     private void announce(Members members) {
         if (members.featureLevel() != announcedLevel) {
             announcedLevel = members.featureLevel();
-            host.toGroup(new GroupMessage.LevelIs(announcedLevel));
+            host.toGroup(new GroupMessage.LevelIs(announcedLevel, members.predecessors()));
         }
         Members bare = members.bare();
         if (!bare.equals(announced)) {

@@ -93,7 +93,9 @@ final class PeerDriver implements PeerPort {
         if (!sentence.equals(reported)) {
             reported = sentence;
             host.logOnce(sentence, true);
-            String role = core.halt() instanceof Halt.Fork ? "forked" : "duplicate";
+            String role = core.halt() instanceof Halt.Fork
+                    ? "forked"
+                    : core.halt() instanceof Halt.Superseded ? "superseded" : "duplicate";
             host.toGateway(new GatewayMessage.ReplicaDown(role, sentence));
         }
     }

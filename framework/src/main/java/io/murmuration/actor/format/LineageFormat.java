@@ -17,6 +17,7 @@ final class LineageFormat {
     private static final int NO_HALT = 0;
     private static final int FORK = 1;
     private static final int DUPLICATE = 2;
+    private static final int SUPERSEDED = 3;
 
     private LineageFormat() {}
 
@@ -59,6 +60,22 @@ final class LineageFormat {
                         },
                         in -> new FoundingRpc.Deleted(in.uuid(), in.number())),
                 Format.first(
+                        "fb",
+                        FoundingRpc.HoldsBackup.class,
+                        (out, message) -> {
+                            out.uuid(message.incarnation());
+                            out.fixed(message.origin());
+                        },
+                        in -> new FoundingRpc.HoldsBackup(in.uuid(), in.fixed())),
+                Format.first(
+                        "fs",
+                        FoundingRpc.Supersedes.class,
+                        (out, message) -> {
+                            out.uuid(message.predecessor());
+                            ModelFormat.write(out, message.members());
+                        },
+                        in -> new FoundingRpc.Supersedes(in.uuid(), ModelFormat.members(in))),
+                Format.first(
                         "nd",
                         NodeRpc.IsDeleted.class,
                         (out, message) -> out.text(message.name()),
@@ -82,6 +99,11 @@ final class LineageFormat {
                         StoreRecord.HaltSet.class,
                         (out, set) -> writeHalt(out, set.halt()),
                         in -> new StoreRecord.HaltSet(halt(in))),
+                Format.first(
+                        "r",
+                        StoreRecord.Restored.class,
+                        (out, restored) -> ModelFormat.write(out, restored.point()),
+                        in -> new StoreRecord.Restored(ModelFormat.restorePoint(in))),
                 Format.first(
                         "x",
                         StoreRecord.Erased.class,
@@ -133,6 +155,10 @@ final class LineageFormat {
             out.octet(DUPLICATE);
             out.uuid(duplicate.original());
             ModelFormat.write(out, duplicate.members());
+        } else if (halt instanceof Halt.Superseded superseded) {
+            out.octet(SUPERSEDED);
+            out.uuid(superseded.successor());
+            ModelFormat.write(out, superseded.members());
         } else {
             out.octet(NO_HALT);
         }
@@ -144,6 +170,7 @@ final class LineageFormat {
             case NO_HALT -> null;
             case FORK -> fork(in);
             case DUPLICATE -> new Halt.Duplicate(in.uuid(), ModelFormat.members(in));
+            case SUPERSEDED -> new Halt.Superseded(in.uuid(), ModelFormat.members(in));
             default -> throw new MalformedException("Halt kind " + kind + " is unknown.");
         };
     }

@@ -8,12 +8,19 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.OrderId;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Predecessors;
+import io.murmuration.core.model.RestorePoint;
 
 /**
  * The binary formats of the values that messages and stored records share. A change here requires a new version of
  * every format that uses the value.
  */
 final class ModelFormat {
+    /** The bits of the octet that follows the feature level. */
+    private static final int DELETED = 1;
+
+    private static final int HAS_PREDECESSORS = 2;
+
     private ModelFormat() {}
 
     static void write(BinaryOutput out, EntryId id) {
@@ -70,7 +77,11 @@ final class ModelFormat {
             out.number(members.featureLevel());
         }
         if (members.featureLevel() >= FeatureLevel.LINEAGE) {
-            out.flag(members.deleted());
+            boolean succeeds = !members.predecessors().isEmpty();
+            out.octet((members.deleted() ? DELETED : 0) | (succeeds ? HAS_PREDECESSORS : 0));
+            if (succeeds) {
+                write(out, members.predecessors());
+            }
         }
     }
 
@@ -79,13 +90,44 @@ final class ModelFormat {
         if (!levelFollows) {
             return members;
         }
+        Members activated = members.withFeatureLevel(featureLevel(in));
+        int flags = activated.featureLevel() >= FeatureLevel.LINEAGE ? in.octet() : 0;
+        if (flags > (DELETED | HAS_PREDECESSORS)) {
+            throw new MalformedException("The flags " + flags + " of a configuration are unknown.");
+        }
+        Members continued = (flags & HAS_PREDECESSORS) == 0 ? activated : activated.withPredecessors(predecessors(in));
+        return (flags & DELETED) == 0 ? continued : continued.asDeleted();
+    }
+
+    static int featureLevel(BinaryInput in) {
         long level = in.number();
         if (level <= FeatureLevel.BASE || level > FeatureLevel.LATEST) {
             throw new MalformedException("The group has activated feature level " + level + ", but this build of"
                     + " Murmuration supports levels up to " + FeatureLevel.LATEST + ". Upgrade this node.");
         }
-        Members activated = members.withFeatureLevel((int) level);
-        return level >= FeatureLevel.LINEAGE && in.flag() ? activated.asDeleted() : activated;
+        return (int) level;
+    }
+
+    static void write(BinaryOutput out, Predecessors predecessors) {
+        out.list(predecessors.groups(), BinaryOutput::uuid);
+        out.flag(predecessors.superseded());
+    }
+
+    static Predecessors predecessors(BinaryInput in) {
+        return new Predecessors(in.list(BinaryInput::uuid), in.flag());
+    }
+
+    static void write(BinaryOutput out, RestorePoint point) {
+        out.fixed(point.origin());
+        write(out, point.last());
+        out.list(point.nodes(), BinaryOutput::text);
+        out.number(point.featureLevel());
+        write(out, point.predecessors());
+    }
+
+    static RestorePoint restorePoint(BinaryInput in) {
+        return new RestorePoint(
+                in.fixed(), entryId(in), in.list(BinaryInput::text), featureLevel(in), predecessors(in));
     }
 
     private static void write(BinaryOutput out, OrderId order) {

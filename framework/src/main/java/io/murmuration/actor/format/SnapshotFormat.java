@@ -1,10 +1,15 @@
 package io.murmuration.actor.format;
 
 import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.SuccessorSnapshot;
+import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The binary format of a {@link Snapshot}, on disk and on the wire: its version, then its fields. Any change to the
@@ -16,6 +21,9 @@ public final class SnapshotFormat {
 
     /** The members are followed by their feature level. */
     static final int WITH_LEVEL = 4;
+
+    /** A {@link SuccessorSnapshot}: its restore point, its entries, and the predecessor's snapshot of any version. */
+    static final int SUCCESSOR = 5;
 
     /** Like version 3, but without the leader's clock, which is taken to equal the snapshot's time. */
     private static final int WITHOUT_CLOCK = 2;
@@ -47,6 +55,30 @@ public final class SnapshotFormat {
         return wellFormed(SnapshotFormat::read, new BinaryInput(blocks));
     }
 
+    /** Returns the bytes of a {@link SuccessorSnapshot} that precede its predecessor's snapshot of the given size. */
+    public static Blocks successorPrefix(RestorePoint start, List<Entry> entries, long previousBytes) {
+        Blocks.Builder blocks = new Blocks.Builder(Long.MAX_VALUE);
+        BinaryOutput out = BinaryOutput.into(blocks);
+        out.octet(SUCCESSOR);
+        ModelFormat.write(out, start);
+        EntryFormat.write(out, entries);
+        out.number(previousBytes);
+        return blocks.build();
+    }
+
+    /** Reads a {@link SuccessorSnapshot}; null if the bytes are an ordinary snapshot. */
+    public static @Nullable SuccessorSnapshot successor(Blocks blocks) {
+        BinaryInput in = new BinaryInput(blocks);
+        if (version(in) != SUCCESSOR) {
+            return null;
+        }
+        SuccessorSnapshot snapshot = wellFormed(
+                rest -> new SuccessorSnapshot(ModelFormat.restorePoint(rest), EntryFormat.entries(rest), rest.blocks()),
+                in);
+        in.end();
+        return snapshot;
+    }
+
     /** The model's constructors reject impossible values with exceptions of their own. */
     private static <T> T wellFormed(Format.Reader<T> reader, BinaryInput in) {
         try {
@@ -58,6 +90,9 @@ public final class SnapshotFormat {
 
     private static Snapshot read(BinaryInput in) {
         int version = version(in);
+        if (version == SUCCESSOR) {
+            throw new MalformedException("The snapshot is the start of a restored or recovered group.");
+        }
         Head head = headAfterVersion(in);
         long time = in.signed();
         Snapshot snapshot = new Snapshot(
@@ -79,18 +114,21 @@ public final class SnapshotFormat {
     /** The group, last entry and configuration with which a stored snapshot begins. */
     public record Head(UUID group, EntryId last, Members members) {}
 
-    /** Reads only the header of a snapshot. */
+    /** Reads only the header. That of a {@link SuccessorSnapshot} has no members and only half of the group's id. */
     public static Head head(BinaryInput in) {
-        int unused = version(in);
+        if (version(in) == SUCCESSOR) {
+            RestorePoint start = wellFormed(ModelFormat::restorePoint, in);
+            return new Head(start.groupId(new UUID(0, 0)), start.last(), start.members(Members.NONE));
+        }
         return wellFormed(SnapshotFormat::headAfterVersion, in);
     }
 
     private static int version(BinaryInput in) {
         int version = in.readVersion();
-        if (version < WITHOUT_CLOCK || version > WITH_LEVEL) {
+        if (version < WITHOUT_CLOCK || version > SUCCESSOR) {
             throw new MalformedException("The snapshot has version " + version + ", which this build does not"
                     + " support; its newest is version "
-                    + WITH_LEVEL + ". Another version of Murmuration wrote it; run the same version on all nodes.");
+                    + SUCCESSOR + ". Another version of Murmuration wrote it; run the same version on all nodes.");
         }
         return version;
     }

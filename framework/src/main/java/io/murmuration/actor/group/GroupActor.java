@@ -186,7 +186,7 @@ public final class GroupActor implements ReplicaActors.Supervisor {
                     settings.keptHistories());
             GroupDriver started = new GroupDriver(driving, core, journal, actors);
             driver = started;
-            started.start();
+            actors.start(started);
             return active(started);
         }
 
@@ -238,7 +238,7 @@ public final class GroupActor implements ReplicaActors.Supervisor {
                 return fail(String.valueOf(mismatch.getMessage()), mismatch);
             }
             context.logger().tell(state.notice(stored), true);
-            actors.startFrom(state, started, pendingHalt);
+            actors.startFrom(state, pendingHalt);
             return Behaviors.same();
         }
 

@@ -7,14 +7,17 @@ import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
+import io.murmuration.core.apply.Succession;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.StartingPoint;
+import io.murmuration.core.model.SuccessorSnapshot;
 import io.murmuration.machine.StateMachine;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,5 +76,17 @@ record RecoveredState(
         };
         core.serveReadsFrom(point.recovered().commit());
         return core;
+    }
+
+    /** Creates the function that derives the first state of a restored or recovered group. */
+    static <S> BiFunction<SuccessorSnapshot, @Nullable Image<?>, Image<?>> succession(
+            ReplicaContext context, StateMachine<S> machine, Codec codec, Members founded) {
+        return (snapshot, previous) -> Succession.image(
+                new Blueprint<>(
+                        context.group(), context.self(), machine, codec, MachineSettings.DEFAULT.withWatchBytes(0)),
+                InitialStates.unshared(machine.initial(), codec),
+                previous,
+                snapshot,
+                founded);
     }
 }

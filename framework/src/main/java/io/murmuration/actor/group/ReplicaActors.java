@@ -60,6 +60,7 @@ final class ReplicaActors implements GroupDriver.Host {
     private final Supervisor supervisor;
     private final ActorRef<StoreMessage> store;
     private final List<ActorRef<?>> living = new ArrayList<>();
+    private @Nullable GroupDriver driver;
     private @Nullable ReplicaContext replica;
     private @Nullable ActorRef<SnapshotsMessage> snapshots;
     private @Nullable ReplicaRefs refs;
@@ -73,6 +74,12 @@ final class ReplicaActors implements GroupDriver.Host {
         this.supervisor = supervisor;
         this.store = watch(
                 StoreActor.spawn(context.actor(), context.group().name(), context.settings(), context.recorder()));
+    }
+
+    /** The journal has been read, and the driver takes over. */
+    void start(GroupDriver started) {
+        driver = started;
+        started.start();
     }
 
     /** The running actors, or null until election, log and state machine have started. */
@@ -116,7 +123,11 @@ final class ReplicaActors implements GroupDriver.Host {
                 context.routes(),
                 context.recorder());
         context.recorder().replicaStarts(id.id());
-        SnapshotCoder coder = SnapshotCoder.of(replica, context.codec());
+        Members founded = Objects.requireNonNull(driver).journal().founded();
+        SnapshotCoder coder = SnapshotCoder.of(
+                replica,
+                context.codec(),
+                RecoveredState.succession(replica, context.group().machine(), context.codec(), founded));
         snapshots = watch(SnapshotsActor.spawn(actor, "snapshots-behind", replica, coder));
         snapshots.tell(
                 supervisor.reseeds()
@@ -125,9 +136,9 @@ final class ReplicaActors implements GroupDriver.Host {
     }
 
     /** The journal and the newest snapshot are known, so the driver can start the replica or halt it. */
-    void startFrom(RecoveredState state, GroupDriver driver, @Nullable Halt pendingHalt) {
+    void startFrom(RecoveredState state, @Nullable Halt pendingHalt) {
         recovered = state;
-        driver.startFrom(state.point(), pendingHalt);
+        Objects.requireNonNull(driver).startFrom(state.point(), pendingHalt);
     }
 
     @Override

@@ -11,8 +11,10 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.SuccessorSnapshot;
 import io.murmuration.core.model.Verification;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -27,27 +29,33 @@ import org.slf4j.LoggerFactory;
  * @param decode the inverse of {@code encode}
  * @param bytesMax the maximum size of a snapshot
  * @param immutable whether an image can be encoded while folding continues
+ * @param succeed derives the first image of a restored or recovered group from its predecessor's, which may be null
  */
 public record SnapshotCoder(
         Function<Object, Snapshot> encode,
         Function<Snapshot, Object> decode,
         long bytesMax,
-        Predicate<Object> immutable) {
+        Predicate<Object> immutable,
+        BiFunction<SuccessorSnapshot, @Nullable Image<?>, Image<?>> succeed) {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCoder.class);
 
-    /** Creates a coder for images that are always immutable. */
+    /** Creates a coder for images that are always immutable, of a group that was bootstrapped empty. */
     SnapshotCoder(Function<Object, Snapshot> encode, Function<Snapshot, Object> decode, long bytesMax) {
-        this(encode, decode, bytesMax, image -> true);
+        this(encode, decode, bytesMax, image -> true, (snapshot, previous) -> {
+            throw new MalformedException("The group has no predecessor.");
+        });
     }
 
     /** Creates the coder for a group's Machine. It verifies each snapshot that it encodes. */
-    public static SnapshotCoder of(ReplicaContext replica, Codec codec) {
+    public static SnapshotCoder of(
+            ReplicaContext replica, Codec codec, BiFunction<SuccessorSnapshot, @Nullable Image<?>, Image<?>> succeed) {
         return new SnapshotCoder(
                 image -> verified((Image<?>) image, replica, codec),
                 snapshot -> Image.of(snapshot, codec),
                 replica.settings().snapshotBytesMax(),
-                image -> codec.isImmutable(((Image<?>) image).state()));
+                image -> codec.isImmutable(((Image<?>) image).state()),
+                succeed);
     }
 
     private static Snapshot verified(Image<?> image, ReplicaContext replica, Codec codec) {
@@ -100,11 +108,31 @@ public record SnapshotCoder(
 
     /** Decodes a snapshot. Rejects one of another group, so that it is never installed. */
     Content fromBytes(UUID group, Blocks bytes) {
+        SuccessorSnapshot successor = SnapshotFormat.successor(bytes);
+        if (successor != null) {
+            if (!successor.start().isStartOf(group)) {
+                throw new MalformedException("The snapshot starts another group than this one (" + group + ").");
+            }
+            Image<?> image = imageOf(successor);
+            return new Content(image.last(), image.members(), image);
+        }
         Snapshot snapshot = SnapshotFormat.fromBlocks(bytes);
         if (!snapshot.group().equals(group)) {
             throw new MalformedException(
                     "The snapshot belongs to group " + snapshot.group() + ", not to this group (" + group + ").");
         }
         return new Content(snapshot.last(), snapshot.members(), decode.apply(snapshot));
+    }
+
+    /** Successors are nested if a group was recovered again before it took a snapshot of its own. */
+    private Image<?> imageOf(SuccessorSnapshot snapshot) {
+        Blocks previous = snapshot.previous();
+        if (previous.size() == 0) {
+            return succeed.apply(snapshot, null);
+        }
+        SuccessorSnapshot nested = SnapshotFormat.successor(previous);
+        return succeed.apply(
+                snapshot,
+                nested != null ? imageOf(nested) : (Image<?>) decode.apply(SnapshotFormat.fromBlocks(previous)));
     }
 }

@@ -98,7 +98,7 @@ public final class Explainer {
         return switch (role) {
             case "stalled" -> Kind.STALLED;
             case "forked" -> Kind.FORKED;
-            case "duplicate" -> Kind.OTHER_GROUP;
+            case "duplicate", "superseded" -> Kind.OTHER_GROUP;
             default -> Kind.REPLICA_DOWN;
         };
     }

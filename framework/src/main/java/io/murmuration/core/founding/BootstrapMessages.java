@@ -4,6 +4,7 @@ import io.murmuration.core.model.Epoch;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Peer;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -80,6 +81,55 @@ final class BootstrapMessages {
                 + "\")." + orRun(self)
                 + " To run it as a separate group instead, remove the others' addresses and restart it with"
                 + " murmuration.keep-history = " + token + ".";
+    }
+
+    static String predecessor(String node, UUID group) {
+        return node + " still holds the group " + group + ", from which this one was restored or recovered, and does"
+                + " not count toward the quorum. To use that node, stop it, empty its data directory, start it"
+                + " again and add it.";
+    }
+
+    static String superseded(String self, Halt.Superseded halt, String token) {
+        return "This group was superseded: an operator has recovered it from a survivor, and it continues as "
+                + halt.successor() + " (voters "
+                + String.join(", ", halt.members().votingNodes()) + "). This replica"
+                + " serves nothing and keeps its data, which may include commands that the survivor lacked."
+                + " Move the data"
+                + " directory of " + self + " away, start it again and add it. If the recovery was a mistake, stop the"
+                + " recovered group's nodes and restart this one with murmuration.keep-history = " + token + ".";
+    }
+
+    static String restoring(List<String> missing) {
+        return missing.isEmpty()
+                ? "The restored group is being bootstrapped."
+                : "The restored group starts once every member has the backup; still missing: "
+                        + String.join(", ", missing)
+                        + ". Run murmuration restore for them with the same file and options, and start them.";
+    }
+
+    static String otherBackup(String node) {
+        return node
+                + " has restored another backup, or used other values of --members or --advance-index. Empty the data"
+                + " directories, and run murmuration restore with the same file and options for all members.";
+    }
+
+    static String notRestored(String node, UUID group) {
+        return node + " is to be a member of the restored group, but still belongs to the group " + group
+                + ". Stop it, and"
+                + " restore the backup into an empty data directory. To join that group instead, empty the data"
+                + " directory of this node.";
+    }
+
+    static String restoredBefore(String self, String node, UUID group) {
+        return node + " belongs to a group that has already started from this backup (" + group
+                + "). To join it, replace"
+                + " or add " + self + " with murmuration members. To start from the backup again, stop all its members"
+                + " and restore each into an empty data directory.";
+    }
+
+    static String lacksBackup(String self, Collection<String> restored) {
+        return self + " has no data of this group, while a backup was restored on " + String.join(", ", restored)
+                + ". If " + self + " is among its --members, stop it and run murmuration restore for it too.";
     }
 
     static String fork(

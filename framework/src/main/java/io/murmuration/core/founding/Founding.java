@@ -9,6 +9,7 @@ import io.murmuration.core.model.FoundingRpc.Knows;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.StoreRecord;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Bootstraps a group, or joins this node to an existing one. A group is bootstrapped once: the first initial member
  * waits until every initial member has reported, with a durable incarnation, that it is empty, and then lists them all
  * in one record. A node that finds itself listed under another incarnation has lost its disk, and never takes part
- * under the old one. Not thread-safe.
+ * under the old one. A node that holds a restored backup follows the same steps with the members that were named in the
+ * restore; see {@link RestoredMembers}. Not thread-safe.
  */
 public final class Founding {
     /** An action for the shell to perform, in the order given. */
@@ -129,6 +133,12 @@ public final class Founding {
     private @Nullable String obstacle;
     private final KnownNodes contacts = new KnownNodes();
 
+    /** Null unless this node holds a restored backup and has not joined a group. */
+    private @Nullable RestoredMembers restored;
+
+    /** On a node without a backup, the initial members that hold one. */
+    private final Set<String> withBackup = new TreeSet<>();
+
     /**
      * Creates the bootstrap state of a node that has read its store.
      *
@@ -177,6 +187,8 @@ public final class Founding {
             founded = recovered.founded();
             return joined(known, recovered.baseMembers());
         }
+        RestorePoint backup = recovered.metadata().restored();
+        restored = backup == null ? null : new RestoredMembers(self, backup);
         return prepared ? ask() : persist(new StoreRecord.Prepared(self.incarnation()));
     }
 
@@ -194,8 +206,9 @@ public final class Founding {
         if (record instanceof StoreRecord.Founded written) {
             members = written.members();
             founded = written.members();
+            List<String> founders = restored == null ? others : restored.others();
             List<Effect> effects = new ArrayList<>(joined(written.group(), written.members()));
-            others.stream()
+            founders.stream()
                     .filter(other -> written.members().named(other).isPresent())
                     .forEach(other -> effects.add(new Send(other, new Found(written.group(), written.members()))));
             return effects;
@@ -227,7 +240,14 @@ public final class Founding {
         if (rpc instanceof Empty reply) {
             return heardEmpty(from, reply.incarnation());
         }
+        if (rpc instanceof FoundingRpc.HoldsBackup backup) {
+            return heardBackup(new Peer(from, backup.incarnation()), backup.origin());
+        }
         if (rpc instanceof Knows known) {
+            if (restored != null && !known.members().contains(self)) {
+                restored.heardGroup(from, known.group());
+                return List.of();
+            }
             return heardOf(known.group(), known.members(), known.founded());
         }
         if (rpc instanceof Invited invited) {
@@ -256,6 +276,12 @@ public final class Founding {
         if (group != null) {
             return Optional.empty();
         }
+        if (restored != null) {
+            return Optional.of(restored.obstacle());
+        }
+        if (!withBackup.isEmpty()) {
+            return Optional.of(BootstrapMessages.lacksBackup(node, withBackup));
+        }
         if (!founds) {
             return Optional.of(
                     first ? BootstrapMessages.notBootstrapped(node) : BootstrapMessages.notFounded(node, others));
@@ -271,7 +297,7 @@ public final class Founding {
      * @return false if there is no obstacle, or if waiting may remove it
      */
     public boolean needsOperator() {
-        return obstacle != null;
+        return obstacle != null || (restored != null && restored.hasConflict());
     }
 
     /**
@@ -331,6 +357,10 @@ public final class Founding {
         if (rpc instanceof Empty empty) {
             return Optional.of(new Peer(from.node(), empty.incarnation()));
         }
+        if (rpc instanceof FoundingRpc.HoldsBackup backup) {
+            boolean same = group != null && group.getMostSignificantBits() == backup.origin();
+            return same ? Optional.of(new Peer(from.node(), backup.incarnation())) : Optional.empty();
+        }
         boolean ours = rpc instanceof AreYouEmpty
                 || (rpc instanceof Knows known && known.group().equals(group));
         return ours ? Optional.of(from) : Optional.empty();
@@ -344,10 +374,39 @@ public final class Founding {
     private List<Effect> joined(UUID id, Members known) {
         group = id;
         obstacle = null;
+        restored = null;
         return List.of(new Join(id, self, known));
     }
 
+    private List<Effect> announce(RestoredMembers backup) {
+        Members founders = backup.founders();
+        if (founders != null && contacts.asked()) {
+            return persist(new StoreRecord.Founded(backup.point().groupId(newGroupId), founders));
+        }
+        return Stream.of(backup.nextRound(), others, contacts.ask())
+                .flatMap(List::stream)
+                .distinct()
+                .map(other -> (Effect) new Send(other, backup.announcement()))
+                .toList();
+    }
+
+    private List<Effect> heardBackup(Peer from, long origin) {
+        if (group != null) {
+            return members.contains(from) ? List.of(new Send(from.node(), welcome(group, from))) : answer(from.node());
+        }
+        if (restored != null) {
+            restored.heardBackup(from, origin);
+        } else if (others.contains(from.node())) {
+            empty.remove(from.node());
+            withBackup.add(from.node());
+        }
+        return List.of();
+    }
+
     private List<Effect> ask() {
+        if (restored != null) {
+            return announce(restored);
+        }
         if (complete()) {
             return found();
         }
@@ -364,6 +423,9 @@ public final class Founding {
         if (group != null) {
             return List.of(new Send(to, new Knows(group, members, founded)));
         }
+        if (restored != null) {
+            return inFlight == null ? List.of(new Send(to, restored.announcement())) : List.of();
+        }
         return inFlight == null ? List.of(new Send(to, new Empty(self.incarnation()))) : List.of();
     }
 
@@ -373,9 +435,10 @@ public final class Founding {
             // A member that is still empty missed its Found or Invited, so resend it. Non-members wait to be added.
             return members.contains(asked) ? List.of(new Send(from, welcome(group, asked))) : List.of();
         }
-        if (!others.contains(from)) {
+        if (restored != null || !others.contains(from)) {
             return List.of();
         }
+        withBackup.remove(from);
         empty.put(from, incarnation);
         return inFlight == null && complete() ? found() : List.of();
     }
@@ -397,6 +460,9 @@ public final class Founding {
             if (group != null && !group.equals(known)) {
                 obstacle = BootstrapMessages.anotherGroup(node, group, known);
             }
+            return List.of();
+        }
+        if (restored != null && !(restored.point().isStartOf(known) && named.contains(self))) {
             return List.of();
         }
         if (named.contains(self)) {

@@ -99,7 +99,7 @@ public final class HaltedReplica {
 
     /** {@return whether the token is offered and accepted: a history is kept only on a voter that has its state} */
     public boolean mayResume() {
-        return halt instanceof Halt.Duplicate || (hasState && members.votes(self));
+        return !(halt instanceof Halt.Fork) || (hasState && members.votes(self));
     }
 
     /**
@@ -144,18 +144,24 @@ public final class HaltedReplica {
         if (halt instanceof Halt.Duplicate duplicate) {
             return BootstrapMessages.duplicate(self.node(), duplicate, token());
         }
+        if (halt instanceof Halt.Superseded superseded) {
+            return BootstrapMessages.superseded(self.node(), superseded, token());
+        }
         Map<String, FoundingRpc.Forked> all = new TreeMap<>(reports);
         all.put(self.node(), report((Halt.Fork) halt));
         return BootstrapMessages.fork(self.node(), (Halt.Fork) halt, all, continuedBy, mayResume() ? token() : null);
     }
 
     /**
-     * Whether to answer a node that asks about this group. A client must not find a duplicate group.
+     * Whether to answer a node that asks about this group. A client must not find a duplicate or superseded group.
      *
      * @param theirs the asking node's group, or null if it has none
      * @return false if it gets no answer
      */
     public boolean answers(@Nullable UUID theirs) {
+        if (halt instanceof Halt.Superseded superseded) {
+            return superseded.successor().equals(theirs);
+        }
         return !(halt instanceof Halt.Duplicate duplicate)
                 || duplicate.original().equals(theirs);
     }
@@ -190,8 +196,11 @@ public final class HaltedReplica {
             return;
         }
         reportAt = now + REPORT_TIMEOUTS * timeout;
+        FoundingRpc.Knows own = new FoundingRpc.Knows(group, members.bare(), journal.founded());
         if (halt instanceof Halt.Duplicate duplicate) {
-            tell(duplicate.members().votingNodes(), new FoundingRpc.Knows(group, members.bare(), journal.founded()));
+            tell(duplicate.members().votingNodes(), own);
+        } else if (halt instanceof Halt.Superseded superseded) {
+            tell(superseded.members().votingNodes(), own);
         } else if (isActivated()) {
             Set<String> nodes = new TreeSet<>(contacts);
             members.everyone().forEach(peer -> nodes.add(peer.node()));

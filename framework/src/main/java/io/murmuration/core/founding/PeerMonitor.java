@@ -7,6 +7,7 @@ import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.Recovered;
 import java.util.Collection;
 import java.util.List;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects what a running replica cannot learn from its own log: that another group has the same name, that this node
- * was removed or the group deleted while it was down, or that another member has found a fork. Not thread-safe.
+ * was removed or the group deleted while it was down, that another member has found a fork, or that an operator has
+ * recovered the group from another member. Not thread-safe.
  *
  * <p>It probes with messages that every build can read. Newer ones are sent only at {@link FeatureLevel#LINEAGE}.
  */
@@ -47,6 +49,7 @@ public final class PeerMonitor {
 
     private Members members;
     private int featureLevel;
+    private Predecessors predecessors;
     private boolean hasLeader;
     private int startProbes = START_PROBES;
     private long startProbeAt;
@@ -69,6 +72,7 @@ public final class PeerMonitor {
         this.founded = recovered.founded();
         this.members = recovered.members();
         this.featureLevel = members.featureLevel();
+        this.predecessors = members.predecessors();
         this.timeout = timeoutNanos;
         this.probes = probes;
         this.port = port;
@@ -90,9 +94,11 @@ public final class PeerMonitor {
      * The feature level in the log has changed.
      *
      * @param level the level
+     * @param continued the group's predecessors, which a new member learns together with its first level
      */
-    public void levelIs(int level) {
+    public void levelIs(int level, Predecessors continued) {
         featureLevel = level;
+        predecessors = continued;
     }
 
     /**
@@ -136,7 +142,7 @@ public final class PeerMonitor {
                 port.deleted(deleted.index());
             }
         } else if (theirs != null && !theirs.equals(group)) {
-            fromOtherGroup(from, rpc, now);
+            fromOtherGroup(from, theirs, rpc, now);
         } else {
             if ((theirs != null || rpc instanceof FoundingRpc.Empty) && others.forget(from.node())) {
                 port.otherGroups(others.notices());
@@ -211,12 +217,21 @@ public final class PeerMonitor {
         }
     }
 
-    private void fromOtherGroup(Peer from, FoundingRpc rpc, long now) {
-        if (rpc instanceof FoundingRpc.Leads leads && isDuplicateOf(leads.members())) {
+    private void fromOtherGroup(Peer from, UUID theirs, FoundingRpc rpc, long now) {
+        if (predecessors.supersedes(theirs)) {
+            // Only ever a reply, so that recovering a copy of a directory elsewhere cannot stop the original group.
+            port.send(from.node(), new FoundingRpc.Supersedes(theirs, members.bare()));
+        }
+        if (rpc instanceof FoundingRpc.Supersedes news && news.predecessor().equals(group)) {
+            port.halt(new Halt.Superseded(theirs, news.members()));
+        } else if (rpc instanceof FoundingRpc.Leads leads && isDuplicateOf(leads.members())) {
             port.halt(new Halt.Duplicate(leads.group(), leads.members()));
         } else if (rpc instanceof FoundingRpc.Knows known) {
-            Notice notice =
-                    new Notice(from.node(), BootstrapMessages.otherGroup(self.node(), group, from.node(), known));
+            Notice notice = new Notice(
+                    from.node(),
+                    predecessors.groups().contains(theirs)
+                            ? BootstrapMessages.predecessor(from.node(), theirs)
+                            : BootstrapMessages.otherGroup(self.node(), group, from.node(), known));
             if (others.heard(notice, now)) {
                 port.otherGroups(others.notices());
             }
@@ -228,11 +243,12 @@ public final class PeerMonitor {
     /**
      * Whether this group was bootstrapped by mistake: it still has its initial members, and a live group has all of
      * them under other incarnations, plus further voters. Two installations with the same node names fail the last
-     * condition, so neither halts the other.
+     * condition, so neither halts the other. A restored or recovered group is never a mistake.
      */
     private boolean isDuplicateOf(Members original) {
         List<String> own = members.votingNodes();
-        return members.bare().equals(founded.bare())
+        return predecessors.isEmpty()
+                && members.bare().equals(founded.bare())
                 && members.everyone()
                         .allMatch(peer -> original.named(peer.node()).isPresent() && !original.contains(peer))
                 && !own.containsAll(original.votingNodes());

@@ -71,4 +71,21 @@ public sealed interface FoundingRpc extends Rpc {
      * @param index the index of the entry that deleted it
      */
     record Deleted(UUID group, long index) implements FoundingRpc {}
+
+    /**
+     * Takes the place of both {@link AreYouEmpty} and {@link Empty} on a node that holds a restored backup and no group
+     * yet, so that it never counts toward the bootstrap of an empty group.
+     *
+     * @param incarnation the sender's incarnation, which is durable
+     * @param origin the {@link RestorePoint#origin} of its backup
+     */
+    record HoldsBackup(UUID incarnation, long origin) implements FoundingRpc {}
+
+    /**
+     * Replies to a member of a group that the sender's group has replaced through a recovery.
+     *
+     * @param predecessor the id of the receiver's group
+     * @param members the current configuration of the sender's group
+     */
+    record Supersedes(UUID predecessor, Members members) implements FoundingRpc {}
 }

@@ -26,4 +26,12 @@ public sealed interface Halt {
      * @param members the other group's members
      */
     record Duplicate(UUID original, Members members) implements Halt {}
+
+    /**
+     * An operator has recovered this group from a survivor, which continues it under another id.
+     *
+     * @param successor the id of the recovered group
+     * @param members its members
+     */
+    record Superseded(UUID successor, Members members) implements Halt {}
 }

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  *     takes effect once, even if it is retried with another leader
  * @param featureLevel the active {@link FeatureLevel}, which every member must support
  * @param deleted whether the group ends once this configuration is committed
+ * @param predecessors the groups that this one continues, if it was restored or recovered
  */
 public record Members(
         List<Peer> voters,
@@ -27,7 +28,8 @@ public record Members(
         List<Peer> learners,
         List<OrderId> orders,
         int featureLevel,
-        boolean deleted) {
+        boolean deleted,
+        Predecessors predecessors) {
 
     /**
      * The number of settled admin requests that are remembered. It suffices because a request is retried only while its
@@ -55,7 +57,7 @@ public record Members(
      * @param orders the settled admin requests, the latest last
      */
     public Members(List<Peer> voters, List<Peer> outgoing, List<Peer> learners, List<OrderId> orders) {
-        this(voters, outgoing, learners, orders, FeatureLevel.BASE, false);
+        this(voters, outgoing, learners, orders, FeatureLevel.BASE, false, Predecessors.NONE);
     }
 
     /**
@@ -85,10 +87,10 @@ public record Members(
      * @param voting the members that vote and count toward the quorum
      * @param leaving the voters of the old configuration, or an empty list
      * @param learning the members that receive the log but do not vote
-     * @return a configuration with the same admin requests, feature level and deletion flag
+     * @return a configuration with the same admin requests, feature level, deletion flag and predecessors
      */
     public Members then(List<Peer> voting, List<Peer> leaving, List<Peer> learning) {
-        return new Members(voting, leaving, learning, orders, featureLevel, deleted);
+        return new Members(voting, leaving, learning, orders, featureLevel, deleted, predecessors);
     }
 
     /**
@@ -98,12 +100,22 @@ public record Members(
      * @return members that differ in nothing else
      */
     public Members withFeatureLevel(int level) {
-        return new Members(voters, outgoing, learners, orders, level, deleted);
+        return new Members(voters, outgoing, learners, orders, level, deleted, predecessors);
+    }
+
+    /**
+     * The same members as successors of other groups.
+     *
+     * @param continued those groups
+     * @return members that differ in nothing else
+     */
+    public Members withPredecessors(Predecessors continued) {
+        return new Members(voters, outgoing, learners, orders, featureLevel, deleted, continued);
     }
 
     /** {@return the last configuration of a group that is deleted} */
     public Members asDeleted() {
-        return new Members(voters, outgoing, learners, orders, featureLevel, true);
+        return new Members(voters, outgoing, learners, orders, featureLevel, true, predecessors);
     }
 
     /**
@@ -119,13 +131,13 @@ public record Members(
         LinkedHashSet<OrderId> all = new LinkedHashSet<>(orders);
         all.removeAll(settled);
         all.addAll(settled);
-        return new Members(voters, outgoing, learners, new ArrayList<>(all), featureLevel, deleted);
+        return new Members(voters, outgoing, learners, new ArrayList<>(all), featureLevel, deleted, predecessors);
     }
 
     /**
      * Reduces the configuration to its membership.
      *
-     * @return the same members without admin requests and feature level
+     * @return the same members without admin requests, feature level and predecessors
      */
     public Members bare() {
         return orders.isEmpty() && featureLevel == FeatureLevel.BASE ? this : new Members(voters, outgoing, learners);

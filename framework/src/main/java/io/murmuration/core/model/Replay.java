@@ -33,6 +33,7 @@ public final class Replay {
     private Lineage lineage = Lineage.EMPTY;
     private @Nullable Halt halt;
     private StoreRecord.@Nullable Erased erased;
+    private @Nullable RestorePoint restored;
 
     /**
      * Processes the next journal record.
@@ -63,6 +64,8 @@ public final class Replay {
             lineage = noted.lineage();
         } else if (record instanceof StoreRecord.HaltSet set) {
             halt = set.halt();
+        } else if (record instanceof StoreRecord.Restored backup) {
+            restored = backup.point();
         } else if (record instanceof StoreRecord.Erased tombstone) {
             erase(tombstone);
         }
@@ -92,7 +95,7 @@ public final class Replay {
         require(
                 commit <= end.index(),
                 () -> "The journal ends at " + end + ", but is committed up to " + commit + ": records are missing.");
-        ReplicaMetadata metadata = new ReplicaMetadata(commit, lineage, halt, erased);
+        ReplicaMetadata metadata = new ReplicaMetadata(commit, lineage, halt, erased, restored);
         return new Recovered(incarnation, group, ballot, base, initialMembers, baseMembers, entries, metadata);
     }
 
@@ -109,6 +112,7 @@ public final class Replay {
         lineage = Lineage.EMPTY;
         halt = null;
         erased = tombstone;
+        restored = null;
     }
 
     /** Replaces the log from the first of these entries on. This is how the journal records a truncation. */

@@ -9,10 +9,15 @@ import org.jspecify.annotations.Nullable;
  * @param lineage the known leaderships
  * @param halt why the replica must not run, or null
  * @param erased the tombstone of an earlier replica with this name, or null
+ * @param restored the backup that was restored on this node, or null
  */
 public record ReplicaMetadata(
-        long commit, Lineage lineage, @Nullable Halt halt, StoreRecord.@Nullable Erased erased) {
+        long commit,
+        Lineage lineage,
+        @Nullable Halt halt,
+        StoreRecord.@Nullable Erased erased,
+        @Nullable RestorePoint restored) {
 
     /** The value for a journal without metadata. */
-    public static final ReplicaMetadata NONE = new ReplicaMetadata(0, Lineage.EMPTY, null, null);
+    public static final ReplicaMetadata NONE = new ReplicaMetadata(0, Lineage.EMPTY, null, null, null);
 }

@@ -42,6 +42,25 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
      * @throws InvariantViolation if the journal and the snapshot belong to different histories
      */
     public static StartingPoint of(Recovered journal, EntryId last, Members members) {
+        StartingPoint based = atRestorePoint(journal);
+        StartingPoint point = reconciled(based.recovered(), last, members);
+        List<StoreRecord> records = new ArrayList<>(based.records());
+        records.addAll(point.records());
+        return new StartingPoint(point.recovered(), point.state(), records);
+    }
+
+    /**
+     * Gives a restored group its first base. This does not depend on the snapshot, so a node that cannot read it
+     * fetches another member's, instead of starting from the initial state.
+     */
+    private static StartingPoint atRestorePoint(Recovered journal) {
+        RestorePoint restored = journal.metadata().restored();
+        return restored != null && journal.base().equals(EntryId.NONE)
+                ? adopted(journal, restored.last(), restored.members(journal.founded()))
+                : new StartingPoint(journal, State.LOST, List.of());
+    }
+
+    private static StartingPoint reconciled(Recovered journal, EntryId last, Members members) {
         EntryId base = journal.base();
         if (last.equals(EntryId.NONE) || last.index() < base.index()) {
             State state = base.equals(EntryId.NONE) ? State.INITIAL : State.LOST;
@@ -68,7 +87,8 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
      * @return a starting point without a state
      */
     public static StartingPoint withoutState(Recovered journal) {
-        return new StartingPoint(journal, State.LOST, List.of());
+        StartingPoint based = atRestorePoint(journal);
+        return new StartingPoint(based.recovered(), State.LOST, based.records());
     }
 
     private static boolean covers(Recovered journal, EntryId last) {

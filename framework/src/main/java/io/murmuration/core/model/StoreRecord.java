@@ -115,6 +115,14 @@ public sealed interface StoreRecord {
     record HaltSet(@Nullable Halt halt) implements StoreRecord {}
 
     /**
+     * This node holds a restored backup, and bootstraps or joins only a group that starts from it. Follows
+     * {@link Prepared}. The group's first base supersedes it.
+     *
+     * @param point where the group starts
+     */
+    record Restored(RestorePoint point) implements StoreRecord {}
+
+    /**
      * A tombstone: all earlier records are void, and so are the snapshots of that incarnation.
      *
      * @param group the id of the group that the replica belonged to

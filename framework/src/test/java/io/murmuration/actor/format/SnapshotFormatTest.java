@@ -138,11 +138,11 @@ class SnapshotFormatTest {
     @Test
     void refusesAnotherVersion() {
         byte[] bytes = SnapshotFormat.toBlocks(FULL, MAX).joined();
-        bytes[0] = SnapshotFormat.WITH_LEVEL + 1;
+        bytes[0] = SnapshotFormat.SUCCESSOR + 1;
 
         assertThatThrownBy(() -> SnapshotFormat.fromBlocks(Blocks.of(bytes)))
                 .isInstanceOf(MalformedException.class)
-                .hasMessageContaining("version " + (SnapshotFormat.WITH_LEVEL + 1))
+                .hasMessageContaining("version " + (SnapshotFormat.SUCCESSOR + 1))
                 .hasMessageContaining("same version");
     }
 

@@ -13,6 +13,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Epoch;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Lineage;
@@ -24,6 +25,8 @@ import io.murmuration.core.model.Order;
 import io.murmuration.core.model.OrderId;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Predecessors;
+import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.Ruling;
 import io.murmuration.core.model.SnapshotRpc;
@@ -125,6 +128,8 @@ public final class WireSamples {
         bodies.put("Forked", new FoundingRpc.Forked(FORK, last, -7));
         bodies.put("Deleted", new FoundingRpc.Deleted(GROUP, 18));
         bodies.put("IsDeleted", new NodeRpc.IsDeleted("bank"));
+        bodies.put("HoldsBackup", new FoundingRpc.HoldsBackup(N2.incarnation(), -7));
+        bodies.put("Supersedes", new FoundingRpc.Supersedes(GROUP, THREE));
         bodies.put("Control to delete", new ClientRpc.Control(LIFE, 13, new Order.DeleteGroup(), 1, null));
         bodies.put("ConfirmLevel", new LogRpc.ConfirmLevel(3, 2));
         bodies.put("LevelConfirmed", new LogRpc.LevelConfirmed(3, 2, 1));
@@ -260,6 +265,14 @@ public final class WireSamples {
         records.put("HaltSet lifted", new StoreRecord.HaltSet(null));
         records.put("Erased", new StoreRecord.Erased(GROUP, N1.incarnation(), 18));
         records.put("EntriesAppended with a deletion", new StoreRecord.EntriesAppended(List.of(deletion())));
+        RestorePoint point = new RestorePoint(
+                -7, last, List.of("n1", "n2"), FeatureLevel.LINEAGE, Predecessors.NONE.recovering(GROUP));
+        records.put("Restored", new StoreRecord.Restored(point));
+        records.put("HaltSet of a superseded group", new StoreRecord.HaltSet(new Halt.Superseded(GROUP, THREE)));
+        records.put(
+                "PrefixDropped of a recovered group",
+                new StoreRecord.PrefixDropped(
+                        new StoreRecord.Base(GROUP, N1.incarnation(), THREE, point.members(THREE), cast, last)));
         return records;
     }
 }

@@ -20,7 +20,7 @@ class ReplicaEraserTest {
     private static boolean isMember(long commit) {
         Members both = members("n1", "n2");
         Entry removal = new Entry(new EntryId(1, 1), 0, new Payload.MembersSet(members("n1")));
-        ReplicaMetadata metadata = new ReplicaMetadata(commit, Lineage.EMPTY, null, null);
+        ReplicaMetadata metadata = new ReplicaMetadata(commit, Lineage.EMPTY, null, null, null);
         return ReplicaEraser.isMember(
                 new Recovered(null, null, Ballot.NONE, EntryId.NONE, both, both, List.of(removal), metadata),
                 peer("n2"));

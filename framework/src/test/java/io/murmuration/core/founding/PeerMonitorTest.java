@@ -13,6 +13,7 @@ import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.StartingPoint;
@@ -112,6 +113,51 @@ class PeerMonitorTest {
         assertThat(halts(one, three, others("n1", "n2", "n3", "n4")))
                 .as("it has changed")
                 .isFalse();
+    }
+
+    @Test
+    void aRestoredOrRecoveredGroupIsNeverTakenForAMistake() {
+        Members one = members("n1");
+        for (Predecessors predecessors : List.of(
+                Predecessors.restoredFrom(OTHER),
+                Predecessors.NONE.recovering(OTHER),
+                Predecessors.restoredFrom(new UUID(3, 3)))) {
+            assertThat(halts(one, one.withPredecessors(predecessors), others("n1", "n2", "n3")))
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void onlyARecoveryStopsThePredecessorsAndOnlyInReply() {
+        UUID between = new UUID(3, 3);
+        assertThat(supersedes(Predecessors.NONE.recovering(OTHER))).isTrue();
+        assertThat(supersedes(Predecessors.NONE.recovering(OTHER).recovering(between)))
+                .isTrue();
+        assertThat(supersedes(Predecessors.NONE.recovering(between))).isFalse();
+        assertThat(supersedes(Predecessors.restoredFrom(OTHER))).isFalse();
+        assertThat(supersedes(Predecessors.restoredFrom(OTHER).recovering(between)))
+                .isFalse();
+    }
+
+    private boolean supersedes(Predecessors predecessors) {
+        effects.clear();
+        PeerMonitor monitor = monitor(members("n1"), members("n1"));
+        monitor.levelIs(FeatureLevel.LINEAGE, predecessors);
+        monitor.tick(List.of("n2"), 0);
+        assertThat(effects).doesNotContain("n2 Supersedes");
+        monitor.on(new Peer("n2", OTHER), OTHER, new FoundingRpc.AreYouEmpty(), 0);
+        return effects.contains("n2 Supersedes");
+    }
+
+    @Test
+    void haltsOnlyIfItsOwnGroupWasSuperseded() {
+        PeerMonitor monitor = monitor(members("n1", "n2"), members("n1", "n2"));
+
+        monitor.on(new Peer("n2", OTHER), OTHER, new FoundingRpc.Supersedes(new UUID(3, 3), others("n2")), 0);
+        assertThat(effects).isEmpty();
+
+        monitor.on(new Peer("n2", OTHER), OTHER, new FoundingRpc.Supersedes(OWN, others("n2")), 0);
+        assertThat(effects).containsExactly(new Halt.Superseded(OTHER, others("n2")));
     }
 
     @Test

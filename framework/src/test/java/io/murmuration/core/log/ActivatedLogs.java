@@ -42,7 +42,7 @@ final class ActivatedLogs {
                         THREE.bare(),
                         THREE,
                         entries,
-                        new ReplicaMetadata(commit, new Lineage(List.of(known)), null, null)));
+                        new ReplicaMetadata(commit, new Lineage(List.of(known)), null, null, null)));
         log.machineReady(base.index());
         log.fence(term, 1, 0);
         return log;

@@ -1,0 +1,54 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.RestorePoint;
+import io.murmuration.core.model.SuccessorSnapshot;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the first state of a restored or recovered group from its predecessor's snapshot and log. */
+public final class Succession {
+    private Succession() {}
+
+    /**
+     * Applies the predecessor's entries, and moves the result to the start of the new group. The sessions end, because
+     * their gateways belong to the predecessor. May be slow, and may run on any thread.
+     *
+     * @param blueprint the state machine, codec and settings
+     * @param initial the state before the first command, not shared with another Machine
+     * @param previous the predecessor's decoded snapshot, or null if its log begins at index 1
+     * @param snapshot the entries, and where the new group begins
+     * @param founded the new group's initial members
+     * @param <S> the type of the state
+     * @return the image at the restore point
+     * @throws FoldFailed if an entry cannot be applied
+     */
+    public static <S> Image<S> image(
+            Blueprint<S> blueprint,
+            S initial,
+            @Nullable Image<?> previous,
+            SuccessorSnapshot snapshot,
+            Members founded) {
+        AppliedState<S> state = new AppliedState<>(blueprint, Members.NONE, initial);
+        if (previous != null) {
+            state.restore(previous);
+        }
+        for (Entry entry : snapshot.entries()) {
+            if (entry.index() != state.applied().index() + 1) {
+                throw new InvariantViolation("The recovered log of group " + blueprint.group() + " continues at "
+                        + entry.id() + " after " + state.applied() + ".");
+            }
+            state.fold(entry, null);
+        }
+        RestorePoint start = snapshot.start();
+        return new Image<>(
+                start.last(),
+                start.members(founded),
+                state.time(),
+                blueprint.shape(),
+                0,
+                Sessions.Table.EMPTY,
+                state.state());
+    }
+}

@@ -1,0 +1,49 @@
+package io.murmuration.core.model;
+
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The start of a group that continues another one's state. The state is in a {@link SuccessorSnapshot}. The group's id
+ * and its members' incarnations are chosen randomly when it bootstraps, so two restores of one backup never mix.
+ *
+ * @param origin identifies the state and the parameters of the restore, and becomes the first half of the group's id
+ * @param last the index and term at which the new log begins
+ * @param nodes the names of the initial members
+ * @param featureLevel the level at which the group begins
+ * @param predecessors the groups that it continues
+ */
+public record RestorePoint(long origin, EntryId last, List<String> nodes, int featureLevel, Predecessors predecessors) {
+    /** Sorts the nodes, and raises the level to the first one that stores predecessors. */
+    public RestorePoint {
+        nodes = nodes.stream().sorted().toList();
+        featureLevel = Math.max(featureLevel, FeatureLevel.LINEAGE);
+    }
+
+    /**
+     * {@return an id for a group that starts here}
+     *
+     * @param random a random id
+     */
+    public UUID groupId(UUID random) {
+        return new UUID(origin, random.getLeastSignificantBits());
+    }
+
+    /**
+     * {@return whether a group has started here}
+     *
+     * @param group its id
+     */
+    public boolean isStartOf(UUID group) {
+        return group.getMostSignificantBits() == origin;
+    }
+
+    /**
+     * {@return the configuration at {@link #last}}
+     *
+     * @param founded the group's initial members
+     */
+    public Members members(Members founded) {
+        return founded.withFeatureLevel(featureLevel).withPredecessors(predecessors);
+    }
+}
