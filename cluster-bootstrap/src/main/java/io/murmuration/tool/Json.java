@@ -22,6 +22,7 @@ import io.murmuration.persistence.JournalInspection.TornTail;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -197,6 +198,12 @@ final class Json {
         } else if (record instanceof StoreRecord.HaltSet set) {
             line.put("type", "halt")
                     .put("reason", set.halt() == null ? null : set.halt().toString());
+        } else if (record instanceof StoreRecord.Restored restored) {
+            line.put("type", "restored").set("last", of(restored.point().last()));
+            restored.point().nodes().forEach(line.putArray("nodes")::add);
+            restored.point().predecessors().groups().stream()
+                    .map(UUID::toString)
+                    .forEach(line.putArray("predecessors")::add);
         } else if (record instanceof StoreRecord.Erased erased) {
             line.put("type", "tombstone").put("id", erased.group().toString()).put("deleted", erased.deleted());
         }

@@ -39,6 +39,8 @@ import picocli.CommandLine.Spec;
             EraseCommand.class,
             DeleteGroupCommand.class,
             BackupCommand.class,
+            RestoreCommand.class,
+            RecoverCommand.class,
             JournalCommand.class,
         },
         exitCodeListHeading = "%nExit codes:%n",

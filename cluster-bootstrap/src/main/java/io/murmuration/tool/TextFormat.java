@@ -63,6 +63,11 @@ final class TextFormat {
         if (record instanceof StoreRecord.HaltSet set) {
             return "halt  " + (set.halt() == null ? "lifted" : set.halt());
         }
+        if (record instanceof StoreRecord.Restored restored) {
+            return "restored  " + restored.point().last() + "  members "
+                    + String.join(", ", restored.point().nodes()) + "  from "
+                    + restored.point().predecessors().groups();
+        }
         if (record instanceof StoreRecord.Erased erased) {
             return "tombstone  group " + erased.group()
                     + (erased.deleted() ? " was deleted" : " has removed this replica");

@@ -113,6 +113,10 @@ final class Installation implements AutoCloseable {
         return Murmuration.get(systems.get(node));
     }
 
+    ActorSystem<Void> system(String node) {
+        return systems.get(node);
+    }
+
     Replica<Long> replica(String node) {
         return replicas.get(node);
     }

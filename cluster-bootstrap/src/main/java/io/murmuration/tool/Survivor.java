@@ -1,0 +1,171 @@
+package io.murmuration.tool;
+
+import io.murmuration.actor.StoredForms;
+import io.murmuration.actor.StoredForms.SnapshotHead;
+import io.murmuration.core.model.Ballot;
+import io.murmuration.core.model.Codec.CodecException;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.Replay;
+import io.murmuration.core.model.RestorePoint;
+import io.murmuration.core.model.StartingPoint;
+import io.murmuration.core.model.StoreRecord;
+import io.murmuration.persistence.JournalInspection;
+import io.murmuration.persistence.JournalInspection.SnapshotEntry;
+import io.murmuration.persistence.OfflineStorage;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * What one replica has stored, read by the rules of its own start.
+ *
+ * @param name the group and node
+ * @param journal its journal, reconciled with its snapshot
+ * @param snapshot the last index of the snapshot from which it starts, or 0 if it starts from the initial state
+ * @param highestSequenceNr the end of its journal
+ * @param snapshotOwners the persistence ids of all its snapshots, including those of other incarnations
+ */
+record Survivor(
+        ReplicaFacts.Name name, Recovered journal, long snapshot, long highestSequenceNr, Set<String> snapshotOwners) {
+    private static final String ALTERNATIVES = " Recover from another member, or restore a backup.";
+
+    /** Throws unless the replica holds a whole state. */
+    static Survivor read(JournalInspection inspection, String group) {
+        inspection.damages().stream()
+                .filter(damage -> !damage.file().endsWith(".snapshot"))
+                .findFirst()
+                .ifPresent(damage -> {
+                    throw refusal(damage.file() + " is corrupt: " + damage.finding()
+                            + " Run murmuration journal verify for details." + ALTERNATIVES);
+                });
+        ReplicaFacts.Name name =
+                ReplicaFacts.choose(inspection, group, inspection.node()).name();
+        try {
+            return read(inspection, name);
+        } catch (InvariantViolation | CodecException e) {
+            throw refusal("The records of group " + group + " cannot be used: " + e.getMessage() + ALTERNATIVES);
+        }
+    }
+
+    private static Survivor read(JournalInspection inspection, ReplicaFacts.Name name) {
+        Replay replay = new Replay();
+        inspection.events(
+                name.persistenceId(),
+                1,
+                Long.MAX_VALUE,
+                event -> replay.add(StoredForms.record(
+                        event.serializer(), event.manifest(), event.payload().array())));
+        Recovered journal = replay.result();
+        if (journal.group() == null) {
+            throw refusal(name.node() + " holds no data of group " + name.group()
+                    + ": it has never joined, or its replica was removed or deleted." + ALTERNATIVES);
+        }
+        List<SnapshotEntry> snapshots = inspection.snapshots().stream()
+                .filter(each -> each.persistenceId().startsWith(name.persistenceId() + "|"))
+                .toList();
+        SnapshotHead head = snapshots.stream()
+                .filter(each -> each.intact() && each.persistenceId().endsWith("|" + journal.incarnation()))
+                .max(Comparator.comparingLong(SnapshotEntry::sequenceNr))
+                .map(each -> StoredForms.snapshotHead(each.beginning()))
+                .orElse(new SnapshotHead(journal.group(), EntryId.NONE, Members.NONE));
+        StartingPoint point = StartingPoint.of(journal, head.last(), head.members());
+        if (point.state() == StartingPoint.State.LOST) {
+            throw refusal("The log of group " + name.group() + " on " + name.node() + " begins after "
+                    + point.recovered().base()
+                    + ", and no intact snapshot here covers that. Recovery needs the embedded snapshot store."
+                    + ALTERNATIVES);
+        }
+        if (point.recovered().last().equals(EntryId.NONE)) {
+            throw refusal(name.node() + " has received no entry of group " + name.group()
+                    + ", so a recovery would start from nothing." + ALTERNATIVES);
+        }
+        long highest = inspection.streams().stream()
+                .filter(stream -> stream.persistenceId().equals(name.persistenceId()))
+                .mapToLong(JournalInspection.Stream::highest)
+                .sum();
+        Set<String> owners =
+                snapshots.stream().map(SnapshotEntry::persistenceId).collect(Collectors.toSet());
+        return new Survivor(name, point.recovered(), head.last().index(), highest, owners);
+    }
+
+    private static CommandException refusal(String message) {
+        return new CommandException(ExitCodes.PROBLEM, "unrecoverable", message + " Nothing was changed.");
+    }
+
+    UUID group() {
+        return Objects.requireNonNull(journal.group());
+    }
+
+    Peer self() {
+        return new Peer(name.node(), Objects.requireNonNull(journal.incarnation()));
+    }
+
+    /** The last index that is known to be committed. */
+    long commit() {
+        return Math.max(snapshot, journal.commit());
+    }
+
+    /** All entries after the snapshot. Those not known to be committed may have been acknowledged, so they are kept. */
+    List<Entry> tail() {
+        return journal.entries().stream()
+                .filter(entry -> entry.index() > snapshot)
+                .toList();
+    }
+
+    /**
+     * Replaces the replica with the only member of a new group. One atomic journal write makes the switch, so a node
+     * that starts after a crash finds either the old replica or the new one.
+     *
+     * @return the new group's id
+     */
+    UUID recover(OfflineStorage storage, EntryId start) throws IOException {
+        if (storage.highestSequenceNr(name.persistenceId()) != highestSequenceNr) {
+            throw CommandException.unusable(
+                    name.node() + " has run since its data was read. Stop it, and run the command again.");
+        }
+        Members old = journal.members();
+        RestorePoint point = new RestorePoint(
+                UUID.randomUUID().getMostSignificantBits(),
+                start,
+                List.of(name.node()),
+                old.featureLevel(),
+                old.predecessors().recovering(group()));
+        SuccessorWriter writer = new SuccessorWriter(storage, name.group(), name.node());
+        String owner = name.persistenceId() + "|" + self().incarnation();
+        if (snapshot == 0) {
+            writer.saveSnapshot(point, tail(), 0, out -> {});
+        } else {
+            writer.saveSnapshot(
+                    point,
+                    tail(),
+                    storage.snapshotBytes(owner, snapshot),
+                    out -> storage.copySnapshot(owner, snapshot, out));
+        }
+        UUID id = point.groupId(UUID.randomUUID());
+        Members founded = Members.voting(List.of(writer.self()));
+        StoreRecord.Base base = new StoreRecord.Base(
+                id,
+                writer.self().incarnation(),
+                founded,
+                point.members(founded),
+                new Ballot(start.term(), null),
+                start);
+        writer.append(
+                new StoreRecord.Erased(group(), self().incarnation(), 0),
+                new StoreRecord.SnapshotInstalled(base, null));
+        for (String obsolete : snapshotOwners) {
+            storage.deleteSnapshots(obsolete);
+        }
+        storage.deleteEvents(name.persistenceId(), highestSequenceNr);
+        return id;
+    }
+}
