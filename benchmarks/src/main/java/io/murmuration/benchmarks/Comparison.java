@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,7 +23,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * Compares Murmuration with one other system at a time. Both keep running and alternate under load, because a machine's
- * speed can change from minute to minute. With more than two, the idle ones would use too much CPU.
+ * speed can change from minute to minute. Idle systems use CPU too, so only Murmuration's variants run beside them.
  */
 @Command(
         name = "run compare",
@@ -31,18 +34,30 @@ import picocli.CommandLine.Spec;
 final class Comparison implements Callable<Integer> {
     private static final String OURS = "murmuration";
     private static final int PORTS_EACH = 100;
-    private static final List<Load> LOADS = List.of(
-            new Load("add", 1, 64),
-            new Load("add", 64, 64),
-            new Load("add", 256, 64),
-            new Load("add", 64, 1024),
-            new Load("read", 64, 0));
+    private static final Map<String, Load> LOADS = Map.of(
+            "1", new Load("add", 1, 64),
+            "64", new Load("add", 64, 64),
+            "256", new Load("add", 256, 64),
+            "1KiB", new Load("add", 64, 1024),
+            "read", new Load("read", 64, 0));
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--with", split = ",", description = "The other systems, as the driver names them.")
     private List<String> with = List.of("jgroups", "aeron", "jraft", "ratis", "etcd");
+
+    @Option(
+            names = "--variants",
+            split = ",",
+            description = "Configurations of Murmuration to measure beside its defaults: tls, links or no-metrics.")
+    private List<String> variants = List.of();
+
+    @Option(
+            names = "--loads",
+            split = ",",
+            description = "The workloads: 1, 64 or 256 commands in flight, 64 commands of 1KiB, or 64 of read.")
+    private List<String> loads = List.of("1", "64", "256", "1KiB", "read");
 
     @Option(
             names = "--pause",
@@ -112,6 +127,14 @@ final class Comparison implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--with lists only the other systems." + " Remove " + OURS + ".");
         }
+        if (!Collections.disjoint(with, variants)
+                || variants.contains(OURS)
+                || Set.copyOf(variants).size() < variants.size()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--variants is " + variants + ". List each once, and not " + OURS + " or another system.");
+        }
+        loads.forEach(this::load);
         if (driver.isEmpty()) {
             driver = List.of(System.getProperty("benchmarks.driver", "benchmarks/peers/drive"));
             if (!canRunAll()) {
@@ -120,16 +143,24 @@ final class Comparison implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         List<Pair> pairs = new ArrayList<>();
-        try (Driver ours = new Driver(driver, OURS, port)) {
-            out.println(OURS + ": " + ours.settings());
-            warmUp(ours);
+        List<Driver> ours = new ArrayList<>();
+        try {
+            for (String variant :
+                    Stream.concat(Stream.of(OURS), variants.stream()).toList()) {
+                Driver next = new Driver(driver, variant, port + PORTS_EACH * ours.size());
+                ours.add(next);
+                out.println(variant + ": " + next.settings());
+                warmUp(next);
+            }
             for (String system : with) {
-                try (Driver theirs = new Driver(driver, system, port + PORTS_EACH * (pairs.size() + 1))) {
+                try (Driver theirs = new Driver(driver, system, port + PORTS_EACH * (ours.size() + pairs.size()))) {
                     pairs.add(compare(ours, theirs, system, out));
                 }
             }
         } catch (IOException failure) {
             spec.commandLine().getErr().println(failure.getMessage());
+        } finally {
+            ours.forEach(Driver::close);
         }
         out.println(new ObjectMapper().writeValueAsString(Map.of("benchmark", "compare", "pairs", pairs)));
         boolean failed =
@@ -141,43 +172,55 @@ final class Comparison implements Callable<Integer> {
     private boolean canRunAll() throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(driver);
         command.add("--check");
+        command.addAll(variants);
         command.addAll(with);
         return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
     }
 
     private void warmUp(Driver system) throws IOException {
         for (int i = 0; i * seconds < warmUp; i++) {
-            Window unused = system.measure(LOADS.get(i % LOADS.size()), seconds, othersMax);
+            Window unused = system.measure(load(loads.get(i % loads.size())), seconds, othersMax);
         }
     }
 
-    private Pair compare(Driver ours, Driver theirs, String system, PrintWriter out) throws Exception {
+    private Pair compare(List<Driver> ours, Driver theirs, String system, PrintWriter out) throws Exception {
         String settings = theirs.settings();
         out.printf("%n%s: %s%n%s%n", system, settings, Window.HEAD);
         warmUp(theirs);
-        boolean polls = pause.contains(system);
+        List<Driver> order = new ArrayList<>(ours);
+        order.add(theirs);
         List<Window> windows = new ArrayList<>();
         for (int pass = 0; pass < repeat; pass++) {
-            for (Load load : LOADS) {
-                Callable<Window> plain = () -> ours.measure(load, seconds, othersMax);
-                Callable<Window> own = polls ? () -> theirs.pauseDuring(plain) : plain;
-                Callable<Window> other = () -> theirs.measure(load, seconds, othersMax);
-                // Alternate the order: the second system inherits the first one's disk writes and garbage collection.
-                for (Callable<Window> next : pass % 2 == 0 ? List.of(own, other) : List.of(other, own)) {
-                    Window window = next.call();
+            for (String load : loads) {
+                for (Driver next : order) {
+                    Callable<Window> measure = () -> next.measure(load(load), seconds, othersMax);
+                    boolean paused = pause.contains(system) && !next.equals(theirs);
+                    Window window = paused ? theirs.pauseDuring(measure) : measure.call();
                     windows.add(window);
                     out.println(window.row());
                 }
             }
+            // Each goes first in turn, because a window inherits the disk writes and garbage collection of the last.
+            Collections.rotate(order, 1);
         }
         // In the order of the first pass.
         List<Medians> medians = Medians.of(windows);
         List<Ratio> ratios = new ArrayList<>();
-        for (int i = 0; i < medians.size(); i += 2) {
-            ratios.add(new Ratio(medians.get(i), medians.get(i + 1)));
+        for (int first = 0; first < medians.size(); first += order.size()) {
+            Medians other = medians.get(first + ours.size());
+            medians.subList(first, first + ours.size()).forEach(own -> ratios.add(new Ratio(own, other)));
         }
         out.printf("%nMedians, and the ratio of %s to %s:%n%s%n", OURS, system, Medians.HEAD);
         ratios.forEach(ratio -> out.println(ratio.rows()));
         return new Pair(system, settings, windows, ratios);
+    }
+
+    private Load load(String name) {
+        Load load = LOADS.get(name);
+        if (load == null) {
+            throw new ParameterException(
+                    spec.commandLine(), "--loads contains " + name + ". Use 1, 64, 256, 1KiB or read.");
+        }
+        return load;
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -21,7 +22,9 @@ import org.junit.jupiter.api.condition.OS;
 @DisabledOnOs(OS.WINDOWS)
 final class ComparisonTest {
     private static final String DRIVER = """
-            case $0 in murmuration) n=300 e=0;; slow) n=100 e=0;; failing) n=100 e=7;; *) exit 1;; esac
+            case $0 in
+              murmuration) n=300 e=0;; tls) n=200 e=0;; slow) n=100 e=0;; failing) n=100 e=7;; *) exit 1;;
+            esac
             while read what open rest; do
               if [ $what = settings ]; then echo "at $1"; continue; fi
               printf '{"opsPerSec":%d,"p50us":%d,"errors":%d,' $((n * open)) $((500 - n)) $e
@@ -47,6 +50,29 @@ final class ComparisonTest {
                 .hasSize(20)
                 .startsWith("murmuration", "slow")
                 .endsWith("slow", "murmuration");
+    }
+
+    @Test
+    void dividesEachVariantByTheOtherSystemForTheChosenLoads() throws Exception {
+        assertThat(run("slow", "--variants=tls", "--loads=64,read")).isZero();
+
+        JsonNode pair = pairs().get(0);
+        assertThat(pair.get("ratios"))
+                .map(ratio -> ratio.at("/ours/by").asText() + " "
+                        + ratio.at("/ours/operation").asText() + " "
+                        + ratio.get("perSecond").asDouble())
+                .containsExactly("murmuration add 3.0", "tls add 2.0", "murmuration read 3.0", "tls read 2.0");
+        assertThat(pair.get("windows").findValuesAsText("by"))
+                .startsWith("murmuration", "tls", "slow")
+                .endsWith("slow", "murmuration", "tls");
+    }
+
+    @Test
+    void refusesAnUnknownLoadAndARepeatedVariant() {
+        assertThat(run("slow", "--loads=65")).isEqualTo(2);
+        assertThat(run("slow", "--variants=tls,tls")).isEqualTo(2);
+
+        assertThat(errors.toString()).contains("--loads contains 65", "List each once");
     }
 
     @Test
@@ -88,8 +114,11 @@ final class ComparisonTest {
         }
     }
 
-    private int run(String with) {
-        String[] arguments = {"--with=" + with, "--repeat=2", "--warm-up=1", "--", "sh", "-c", DRIVER};
+    private int run(String with, String... options) {
+        String[] arguments = Stream.concat(
+                        Stream.of(options),
+                        Stream.of("--with=" + with, "--repeat=2", "--warm-up=1", "--", "sh", "-c", DRIVER))
+                .toArray(String[]::new);
         return Comparison.run(new PrintWriter(out, true), new PrintWriter(errors, true), arguments);
     }
 

@@ -9,7 +9,7 @@ public final class MurmurationAdapter implements PeerAdapter {
 
     @Override
     public String settings() {
-        return "default settings, " + System.getenv().getOrDefault("MURMURATION_JVM", "-Xmx1g");
+        return "default settings apart from " + System.getenv().getOrDefault("MURMURATION_JVM", "-Xmx1g");
     }
 
     @Override
