@@ -83,13 +83,23 @@ record Credentials(Path file, List<X509Certificate> chain, PrivateKey key, List<
                 throw new IllegalArgumentException("The TLS certificate has a key of type " + certified.getAlgorithm()
                         + ", which is not supported. Use an RSA, EC or Ed25519 key.");
         };
+        byte[] data = certified.getEncoded(); // Any data will do, but EdDSA needs some.
+        Signature signature;
+        byte[] signed;
         try {
-            Signature signature = Signature.getInstance(algorithm);
+            signature = Signature.getInstance(algorithm);
             signature.initSign(key);
-            signature.update(certified.getEncoded()); // Any data will do, but EdDSA needs some.
-            byte[] signed = signature.sign();
+            signature.update(data);
+            signed = signature.sign();
+        } catch (GeneralSecurityException unsupported) {
+            throw new IllegalArgumentException(
+                    "The JDK cannot sign with the TLS key (" + unsupported.getMessage()
+                            + "). Use an RSA key, an Ed25519 key, or an EC key on the curve P-256, P-384 or P-521.",
+                    unsupported);
+        }
+        try {
             signature.initVerify(certified);
-            signature.update(certified.getEncoded());
+            signature.update(data);
             return signature.verify(signed);
         } catch (GeneralSecurityException mismatch) {
             return false;
