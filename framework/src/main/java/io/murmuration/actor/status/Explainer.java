@@ -67,7 +67,7 @@ public final class Explainer {
             own(Kind.NOT_A_MEMBER, log.outside());
         } else if (election != null && election.leader() == null) {
             String why = replies.whyNoLeader(election);
-            group(Kind.NO_LEADER, why == null ? "No leader is known." : why);
+            group(Kind.NO_LEADER, why == null ? "No leader is known." : withRemedy(why));
             if (!replies.trouble().isEmpty()) {
                 own(Kind.REPLICA_DOWN, replies.restartNotice());
             }
@@ -92,6 +92,13 @@ public final class Explainer {
             snapshotFailed(snapshots.failure());
         }
         gateway();
+    }
+
+    private static String withRemedy(String whyNoLeader) {
+        return whyNoLeader.contains("; a majority of ")
+                ? whyNoLeader + " Start or reconnect those nodes. If their disks are lost for good, run \"murmuration"
+                        + " recover\" on a survivor."
+                : whyNoLeader;
     }
 
     private static Kind kindOf(String role) {

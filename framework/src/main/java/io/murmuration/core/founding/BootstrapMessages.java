@@ -58,7 +58,10 @@ final class BootstrapMessages {
     }
 
     private static String orRun(String node) {
-        return " The command for that is \"murmuration members replace " + node + "\".";
+        return " The command for that is \"murmuration members replace " + node + "\". It needs a leader: if a"
+                + " majority of"
+                + " the voters has lost its disks, stop the nodes and run \"murmuration recover\" on a survivor"
+                + " instead.";
     }
 
     static String notBootstrapped(String node) {

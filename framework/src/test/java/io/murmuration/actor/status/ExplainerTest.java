@@ -82,7 +82,8 @@ class ExplainerTest {
         assertThat(situation.explained().findings()).singleElement().satisfies(finding -> {
             assertThat(finding.kind()).isEqualTo(Kind.NO_LEADER);
             assertThat(finding.sentence())
-                    .matches("n2, n3 and n4 have not answered for \\d\\.\\d s; a majority of 5 is needed\\.");
+                    .matches("n2, n3 and n4 have not answered for \\d\\.\\d s; a majority of 5 is needed\\."
+                            + " Start .*murmuration recover.*");
         });
         assertThat(situation.explained().summary()).startsWith("No leader is known in term ");
     }
