@@ -114,6 +114,10 @@ final class DiscoveryConfig {
         keys.put(BOOTSTRAP + "contact-point.filter-on-fallback-port", !method.equals(CONFIG));
         // With the default, a contact point that was down for a while is not probed again for up to 2 minutes.
         keys.put("pekko.http.host-connection-pool.max-connection-backoff", "2s");
+        if (all.getString(METHOD).equals("kubernetes-api")) {
+            // Pods have DNS names only if the cluster's DNS server is configured for that.
+            keys.put("pekko.discovery.kubernetes-api.use-raw-ip", true);
+        }
         Map.of("canonical.hostname", "hostname", "bind.hostname", "bind-hostname")
                 .forEach((artery, management) -> {
                     String host = all.getString("pekko.remote.artery." + artery);

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * <p>The node's listen address and cluster role are derived from {@code murmuration.node} and
  * {@code murmuration.addresses}. So are the cluster's seed nodes and the address of Pekko Management, unless one of the
  * first four sources sets them. With discovery, the settings of Pekko Cluster Bootstrap are derived instead of seed
- * nodes. A warning is logged for each environment variable that {@code application.conf} overrides. It cannot override
- * {@code MURMURATION_BOOTSTRAP=true}, which applies to one start only.
+ * nodes. A warning is logged for each environment variable that {@code application.conf} overrides. No source overrides
+ * {@code MURMURATION_BOOTSTRAP=true}, which is set for the first start only.
  *
  * @since 0.1.0
  */
@@ -91,9 +91,9 @@ public final class NodeConfig {
         ConfigFactory.invalidateCaches();
         try {
             ClassPathCheck.requireUsable();
-            Config explicit = fromOptions(options)
-                    .withFallback(expanded(ConfigFactory.defaultOverrides(), "system properties"))
-                    .withFallback(firstStart(environment));
+            Config explicit = firstStart(environment)
+                    .withFallback(fromOptions(options))
+                    .withFallback(expanded(ConfigFactory.defaultOverrides(), "system properties"));
             Config variables = fromEnvironment(environment);
             Config own = explicit.withFallback(expanded(ConfigFactory.defaultApplication(), "application.conf"))
                     .withFallback(variables);

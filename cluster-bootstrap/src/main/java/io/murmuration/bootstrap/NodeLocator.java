@@ -23,6 +23,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.discovery.Discovery;
 import org.apache.pekko.discovery.Lookup;
 import org.apache.pekko.discovery.ServiceDiscovery;
 import org.apache.pekko.discovery.ServiceDiscovery.ResolvedTarget;
@@ -63,6 +64,7 @@ final class NodeLocator extends AbstractActorWithTimers {
     private final ActorSystem system = getContext().getSystem();
     private final ActorRef self = getSelf();
     private final String node = system.settings().config().getString("murmuration.node");
+    private final String method = system.settings().config().getString(DiscoveryConfig.METHOD);
     private final DiscoveredNodes directory = DiscoveredNodes.get(system);
     private final ClusterBootstrapSettings settings =
             ClusterBootstrap.get(system).settings();
@@ -92,19 +94,18 @@ final class NodeLocator extends AbstractActorWithTimers {
         if (!DiscoveryConfig.isEnabled(system.settings().config())) {
             return;
         }
-        ClusterBootstrap bootstrap = ClusterBootstrap.get(system);
-        ServiceDiscovery discovery = load(bootstrap);
-        bootstrap.start();
+        ServiceDiscovery discovery = load(system);
+        ClusterBootstrap.get(system).start();
         ((ExtendedActorSystem) system)
                 .systemActorOf(
                         Props.create(NodeLocator.class, () -> new NodeLocator(discovery)), "murmuration-locator");
     }
 
-    private static ServiceDiscovery load(ClusterBootstrap bootstrap) {
+    private static ServiceDiscovery load(ActorSystem system) {
+        String method = system.settings().config().getString(DiscoveryConfig.METHOD);
         try {
-            return bootstrap.discovery();
+            return Discovery.get(system).loadServiceDiscovery(method);
         } catch (Exception failure) { // Scala throws checked exceptions without declaring them.
-            String method = bootstrap.settings().getContactPointDiscoveryMethod();
             throw new NodeStartException(
                     "The discovery method \"" + method + "\" cannot be loaded (" + failure
                             + "); check the settings under pekko.discovery." + method + ", or change "
@@ -115,11 +116,7 @@ final class NodeLocator extends AbstractActorWithTimers {
 
     @Override
     public void preStart() {
-        LOG.info(
-                "[{}] discovering nodes method={} service={}",
-                node,
-                settings.getContactPointDiscoveryMethod(),
-                lookup.serviceName());
+        LOG.info("[{}] discovering nodes method={} service={}", node, method, lookup.serviceName());
         self.tell(new Tick(), self);
     }
 
@@ -163,7 +160,7 @@ final class NodeLocator extends AbstractActorWithTimers {
                             + " management ports of running nodes, also before they are ready",
                     node,
                     String.join("; ", round.problems()),
-                    settings.getContactPointDiscoveryMethod(),
+                    method,
                     lookup.serviceName());
         }
         getTimers().startSingleTimer(Tick.class, new Tick(), settings.getContactPointDiscoveryInterval());
