@@ -1,0 +1,138 @@
+package io.murmuration.bootstrap;
+
+import static io.murmuration.bootstrap.Installation.await;
+import static io.murmuration.bootstrap.Installation.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.Replica;
+import io.murmuration.testkit.jvm.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Discovery among nodes in the test's JVM. */
+@Tag("extended")
+final class LocalDiscoveryIT {
+    private final Map<String, MurmurationNode> nodes = new HashMap<>();
+    private final List<PortForwarder> forwarders = new ArrayList<>();
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void close() throws IOException {
+        nodes.values().stream().map(MurmurationNode::stop).toList().forEach(Installation::result);
+        for (PortForwarder forwarder : forwarders) {
+            forwarder.close();
+        }
+    }
+
+    @Test
+    void nodesReachEachOtherOnlyThroughTheAdvertisedPorts() throws IOException {
+        List<Integer> advertised = FreePorts.take(4);
+        List<Integer> bound = FreePorts.take(4);
+        for (int i = 0; i < 4; i++) {
+            forwarders.add(new PortForwarder(advertised.get(i), bound.get(i)));
+        }
+        List<Replica<Long>> replicas = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            replicas.add(start(
+                    "n" + (i + 1),
+                    "n1,n2",
+                    List.of(
+                            "--contact-points",
+                            "127.0.0.1:" + advertised.get(2) + ",127.0.0.1:" + advertised.get(3),
+                            "--advertise",
+                            "localhost:" + advertised.get(i),
+                            "--bind",
+                            "127.0.0.1:" + bound.get(i),
+                            "-Dpekko.management.http.port=" + advertised.get(2 + i),
+                            "-Dpekko.management.http.bind-port=" + bound.get(2 + i))));
+        }
+
+        assertThat(add(replicas.get(0))).isEqualTo(1);
+        assertThat(add(replicas.get(1))).isEqualTo(2);
+        awaitPekkoCluster(2);
+        assertThat(forwarders).allMatch(forwarder -> forwarder.connections() > 0);
+    }
+
+    /** Uses only Pekko's own keys. The first node's members are itself, as after a recovery. */
+    @Test
+    void aSingleNodeGrowsAndAMemberIsReplacedUnderANewNameWithSrvRecords() throws IOException {
+        List<Integer> ports = FreePorts.take(4);
+        try (Dnsmasq dns = new Dnsmasq(directory)) {
+            dns.serve(ports.stream()
+                    .map(port -> "--srv-host=_management._tcp.sum.test,localhost," + port)
+                    .toList());
+            List<Replica<Long>> replicas = new ArrayList<>();
+            for (int port : ports) {
+                List<String> options = new ArrayList<>(dns.options());
+                options.addAll(List.of(
+                        "-Dpekko.discovery.method=pekko-dns",
+                        "-Dpekko.management.cluster.bootstrap.contact-point-discovery.service-name=sum.test",
+                        "-Dpekko.management.cluster.bootstrap.contact-point-discovery.port-name=management",
+                        "-Dpekko.remote.artery.canonical.hostname=127.0.0.1",
+                        "-Dpekko.remote.artery.canonical.port=0",
+                        "-Dpekko.management.http.port=" + port));
+                if (replicas.size() == 3) {
+                    result(replicas.get(0).members().set(List.of("n1", "n2", "n3"), Installation.LONG));
+                    result(nodes.remove("n1").stop());
+                }
+                replicas.add(start("n" + (replicas.size() + 1), replicas.size() < 3 ? "n1" : "n1,n2,n3", options));
+                awaitPekkoCluster(nodes.size());
+            }
+
+            result(replicas.get(1).members().set(List.of("n2", "n3", "n4"), Installation.LONG));
+            result(nodes.remove("n2").stop());
+
+            assertThat(add(replicas.get(3))).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void refusesToStartIfTheMethodCannotBeLoaded() {
+        List<String> options = List.of(
+                "--discovery",
+                "kubernetes-api",
+                "--advertise",
+                "127.0.0.1:0",
+                "-Dpekko.management.http.port=0",
+                "-Dpekko.discovery.kubernetes-api.api-service-host-env-name=TEST_API_HOST",
+                "-Dpekko.discovery.kubernetes-api.api-token-path=" + directory.resolve("token"),
+                "-Dpekko.discovery.kubernetes-api.api-ca-path=" + directory.resolve("missing.crt"));
+
+        assertThatThrownBy(() -> start("n1", "n1", options))
+                .isInstanceOf(NodeStartException.class)
+                .hasMessageContainingAll("\"kubernetes-api\" cannot be loaded", "missing.crt");
+    }
+
+    private Replica<Long> start(String name, String members, List<String> more) {
+        List<String> options = new ArrayList<>(List.of("--node", name, "--members", members));
+        options.addAll(List.of("--data-dir", directory.resolve(name).toString()));
+        options.addAll(DiscoveryIT.QUICK);
+        options.addAll(more);
+        MurmurationNode node = MurmurationNode.start(NodeConfig.load(options.toArray(String[]::new)));
+        nodes.put(name, node);
+        return node.start(Installation.counter());
+    }
+
+    private static long add(Replica<Long> replica) {
+        return result(replica.ask(new Installation.Add(1), Installation.LONG));
+    }
+
+    private void awaitPekkoCluster(int size) {
+        await(() -> assertThat(nodes.values())
+                .allSatisfy(
+                        node -> assertThat(Cluster.get(node.system()).state().getMembers())
+                                .hasSize(size)));
+    }
+}

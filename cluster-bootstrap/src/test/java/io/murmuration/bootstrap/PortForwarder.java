@@ -1,0 +1,63 @@
+package io.murmuration.bootstrap;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Forwards TCP connections from one loopback port to another, as a container's port mapping does. */
+final class PortForwarder implements AutoCloseable {
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final AtomicInteger connections = new AtomicInteger();
+    private final ServerSocket server;
+
+    PortForwarder(int from, int to) throws IOException {
+        server = new ServerSocket(from, 0, LOOPBACK);
+        threads.execute(() -> {
+            while (!server.isClosed()) {
+                try {
+                    forward(server.accept(), to);
+                } catch (IOException closedOrRefused) {
+                    // The client retries.
+                }
+            }
+        });
+    }
+
+    /** The number of connections that have reached the target. */
+    int connections() {
+        return connections.get();
+    }
+
+    private void forward(Socket client, int to) throws IOException {
+        try {
+            Socket target = new Socket(LOOPBACK, to);
+            connections.incrementAndGet();
+            threads.execute(() -> copy(client, target));
+            threads.execute(() -> copy(target, client));
+        } catch (IOException refused) {
+            client.close();
+        }
+    }
+
+    private static void copy(Socket from, Socket to) {
+        try (from;
+                to) {
+            to.setTcpNoDelay(true);
+            from.getInputStream().transferTo(to.getOutputStream());
+        } catch (IOException closed) {
+            // Either end closes both.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+        threads.shutdown();
+    }
+}
