@@ -1,0 +1,26 @@
+# An image of the starter service and the murmuration command. Build it in the root of the repository:
+#
+#   mvn -q install -DskipTests && mvn -q -f examples/starter package
+#   docker build -f deploy/Dockerfile -t inventory:1.0 .
+#
+# For your own service, change the first two COPY lines and the name of the jar.
+FROM eclipse-temurin:17-jre
+
+RUN useradd --system --uid 10001 --user-group --no-log-init murmuration \
+    && install -d -o murmuration -g murmuration /data
+
+COPY examples/starter/target/lib/ /app/lib/
+COPY examples/starter/target/inventory.jar /app/
+COPY cluster-bootstrap/target/murmuration-cluster-bootstrap-*-cli.jar /app/murmuration.jar
+
+USER 10001
+VOLUME /data
+# A subdirectory, because the root of a volume can contain lost+found.
+ENV MURMURATION_DATA_DIR=/data/node
+ENV MURMURATION_BIND=0.0.0.0
+# The service's API, Pekko remoting and Pekko Management.
+EXPOSE 8081 17355 7626
+
+# The exec form makes the JVM process 1, so that SIGTERM shuts the node down gracefully.
+ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError", "-Dinventory.http.host=0.0.0.0", \
+            "-jar", "/app/inventory.jar"]
