@@ -19,6 +19,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HashedParts {
     private static final JavaType UNKNOWN = TypeFactory.unknownType();
+
+    private static final List<Class<?>> HOLDERS =
+            List.of(Map.class, Map.Entry.class, Collection.class, scala.collection.Iterable.class);
 
     private final ObjectMapper mapper;
     private final Map<Key, Layout> layouts = new HashMap<>();
@@ -68,7 +72,7 @@ public final class HashedParts {
         if (type.isArrayType() || type.isReferenceType() || type.isTypeOrSubTypeOf(List.class)) {
             return type.getContentType() == null || mayHoldHashOrder(type.getContentType(), visited);
         }
-        if (type.isContainerType() || raw == Object.class || raw == Iterable.class || raw == Map.Entry.class) {
+        if (raw == Object.class || HOLDERS.stream().anyMatch(type::isTypeOrSubTypeOf)) {
             return true;
         }
         if (raw.isEnum() || InstanceFields.isJdk(raw) || isProtobuf(raw) || !visited.add(raw)) {
@@ -94,27 +98,28 @@ public final class HashedParts {
             return new Layout("", List.of(), false);
         }
         JsonSerializer<?> serializer = isProtobuf(raw) ? null : serializerOf(raw);
-        if (InstanceFields.isJdk(raw)) {
-            if (serializer == null
-                    || serializer instanceof UnknownSerializer
-                    || (serializer instanceof BeanSerializerBase bean
-                            && !bean.properties().hasNext())) {
-                throw new IllegalArgumentException("the fields of " + raw.getName()
-                        + " cannot be read. Mark the field that holds it transient, or store its contents instead.");
-            }
-            return new Layout("", null, false);
+        BeanSerializerBase bean = serializer instanceof BeanSerializerBase found ? found : null;
+        boolean own =
+                isProtobuf(raw) || (serializer != null && bean == null && !(serializer instanceof UnknownSerializer));
+        // A serializer may restore an equal value of another class, except in a sealed type.
+        String name = own && SealedTypes.familiesOf(raw).isEmpty() ? "" : raw.getName();
+        // The getters of a JDK class show all of its contents only if it is a value class.
+        boolean jdk = InstanceFields.isJdk(raw);
+        if (own ? jdk || !mayHoldHashOrder(raw) : jdk && bean != null && RoundTrip.declares(raw, "equals")) {
+            return new Layout(name, null, false);
         }
         JavaType type = key.declared().getRawClass().isAssignableFrom(raw)
                 ? mapper.getTypeFactory().constructSpecializedType(key.declared(), raw, true)
                 : mapper.constructType(raw);
-        if (serializer instanceof BeanSerializerBase bean) {
-            return new Layout(
-                    raw.getName(), raw.isRecord() ? fieldsOf(type) : properties(type, bean), bean.usesObjectId());
+        List<Part> parts = bean == null || raw.isRecord() ? fieldsOf(type) : properties(type, bean);
+        InstanceFields fields = InstanceFields.of(raw);
+        boolean onlyTransient = parts.isEmpty()
+                && fields.readable().stream().anyMatch(field -> Map.class.isAssignableFrom(field.getType()));
+        if (!fields.isComplete() || onlyTransient) {
+            throw new IllegalArgumentException("the contents of a " + raw.getName()
+                    + " cannot be read. Mark the field that holds it transient, or use a record or a JDK collection.");
         }
-        boolean ownSerializer = serializer != null && !(serializer instanceof UnknownSerializer);
-        boolean byOutput = isProtobuf(raw) || (ownSerializer && !mayHoldHashOrder(raw));
-        boolean named = !ownSerializer || !SealedTypes.familiesOf(raw).isEmpty();
-        return new Layout(named ? raw.getName() : "", byOutput ? null : fieldsOf(type), false);
+        return new Layout(name, parts, bean != null && bean.usesObjectId());
     }
 
     private @Nullable JsonSerializer<?> serializerOf(Class<?> type) {

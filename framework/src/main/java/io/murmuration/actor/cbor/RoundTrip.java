@@ -407,7 +407,7 @@ public final class RoundTrip {
         }
     };
 
-    private static boolean declares(Class<?> type, String method) {
+    static boolean declares(Class<?> type, String method) {
         return OVERRIDDEN.get(type).contains(method);
     }
 }

@@ -162,6 +162,12 @@ public final class ValueHasher {
                     ordered,
                     out,
                     (each, to) -> value(each, TypeFactory.unknownType(), to));
+        } else if (value instanceof scala.Product tuple
+                && value.getClass().getName().startsWith("scala.Tuple")) {
+            // Tuples of primitives have specialized classes, which decoding does not restore.
+            for (int i = 0; i < tuple.productArity(); i++) {
+                value(tuple.productElement(i), TypeFactory.unknownType(), out.octet(PRESENT));
+            }
         } else {
             return false;
         }
