@@ -90,5 +90,7 @@ public enum Fault {
     /** After the main run: the group is deleted while members crash or are down. */
     DELETE_GROUP,
     /** The memory that the groups of a node share is scarce, so their logs are compacted early. */
-    SCARCE_MEMORY
+    SCARCE_MEMORY,
+    /** Not a fault: nodes compare the members' states, as {@code Replica.verify} does. */
+    VERIFY
 }

@@ -46,6 +46,7 @@ final class Mutants {
         all.addAll(IncidentMutants.groups());
         all.addAll(RetryMutants.retries());
         all.addAll(RetryMutants.merging());
+        all.addAll(VerifyMutants.comparing());
         return all;
     }
 }

@@ -17,6 +17,11 @@ public interface Environment {
     /** Sends a message between two actors of one node. */
     void post(SimNode node, ActorKind from, ActorKind to, Object message);
 
+    /** Delivers a message to the current instance of an actor after a delay. Only random runs need it. */
+    default void postLater(SimNode node, ActorKind to, long nanos, Object message) {
+        throw new UnsupportedOperationException("This environment cannot delay " + message + ".");
+    }
+
     /** Sends a message to an actor on another node. It may be lost. */
     void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message);
 

@@ -207,6 +207,14 @@ public final class FaultProfile {
         }
     }
 
+    /** Uses a separate random stream. */
+    public void drawVerify(Set<Fault> allowed, SimRandom random) {
+        boolean few = allowed.size() <= FEW;
+        if (random.chance(few ? NAMED : LATER) && allowed.contains(Fault.VERIFY) && (few || !faults.isEmpty())) {
+            faults.add(Fault.VERIFY);
+        }
+    }
+
     public long memoryBytesMax() {
         return memoryBytesMax;
     }

@@ -1,12 +1,15 @@
 package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.Wire;
+import io.murmuration.core.client.HashCollector;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.snapshot.Effect;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The messages that exist only in the simulator. All others are those of the production actors. */
@@ -25,6 +28,18 @@ public sealed interface Message {
 
     /** The state machine has served these reads. */
     record ReadsDone(long handedOver, List<Long> numbers) implements Message {}
+
+    /** Starts a comparison of the members' states. */
+    record Verify(UUID id, Set<String> contacts, long timeoutNanos, Consumer<HashCollector.Result> done)
+            implements Message {
+        @Override
+        public String toString() {
+            return "Verify[" + id + " " + contacts + "]";
+        }
+    }
+
+    /** The timer of the comparisons has fired. */
+    record VerifyTick() implements Message {}
 
     /** A snapshot is encoded. */
     record Encoded(Effect.Encode request, Blocks bytes) implements Message {

@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +90,15 @@ public final class SimCodec implements Codec {
         requireSnapshot(state);
         Encoded whole = shared(state);
         return new EncodedState(whole.serializer(), whole.manifest(), Blocks.of(whole.bytes()));
+    }
+
+    /** Equal states share an index. */
+    @Override
+    public byte[] hashState(Object state, BooleanSupplier cancelled) {
+        if (cancelled.getAsBoolean()) {
+            throw new CancellationException();
+        }
+        return shared(state).bytes();
     }
 
     /** Checks that the production codec could write a snapshot of this state. */

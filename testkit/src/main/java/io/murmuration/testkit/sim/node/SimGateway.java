@@ -20,6 +20,7 @@ final class SimGateway extends SimActor implements ClientDriver.Host {
     private final Client core;
     private final ClientDriver driver;
     private final SimCodec codec;
+    private final SimVerifier verifier;
     private final NavigableMap<Long, SimCall> calls = new TreeMap<>();
     private long lastNumber;
     private boolean closed;
@@ -40,9 +41,13 @@ final class SimGateway extends SimActor implements ClientDriver.Host {
         this.core = new Client(settings, random);
         this.driver = new ClientDriver(group.name(), node.name(), core, this);
         this.codec = group.codec();
+        this.verifier = new SimVerifier(this, driver::groupId);
     }
 
     void receive(Object message) {
+        if (verifier.receive(message)) {
+            return;
+        }
         if (message instanceof Message.Asked asked) {
             driver.perform(submit(asked, nanos()));
             driver.updateTimer();

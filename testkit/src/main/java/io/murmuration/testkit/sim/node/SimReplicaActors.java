@@ -62,7 +62,8 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         Recovered journal = point.recovered();
         MemoryBudget memory = node.host().memory();
         this.machine = machine(group.machine(), replica, point, newest);
-        this.machineDriver = new MachineDriver(replica, machine, memory, new SimActor(node, ActorKind.MACHINE));
+        this.machineDriver =
+                new MachineDriver(replica, machine, memory, new SimActor(node, ActorKind.MACHINE), this::hashLater);
         this.log = new ReplicatedLog(replica.self(), logSettings(), journal);
         this.logDriver = new LogDriver(replica, log, memory, new SimActor(node, ActorKind.LOG) {
             @Override
@@ -88,6 +89,15 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         }
         firstMessages.put(ActorKind.MACHINE, new Message.Start());
         firstMessages.put(ActorKind.ELECTION, new Message.Start());
+    }
+
+    private void hashLater(Runnable job) {
+        long instance = node.lifeOf(ActorKind.MACHINE);
+        node.environment().aside(node, "has hashed its state", () -> {
+            if (node.lifeOf(ActorKind.MACHINE) == instance) {
+                job.run();
+            }
+        });
     }
 
     private <S> Machine<S> machine(

@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.client.HashCollector;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
@@ -13,6 +14,7 @@ import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimCall;
 import io.murmuration.testkit.sim.node.SimNode;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +24,8 @@ import java.util.function.Predicate;
 /** Checks liveness: after the faults end, every group must recover within a bounded time. */
 final class RecoveryChecker {
     private static final int TRIES_MAX = 12;
+    /** The first comparison may find a member that is still starting. */
+    private static final int COMPARISONS_UNDER_LOAD_MAX = 2;
     /**
      * A priority transfer needs a target that has been caught up for 2 T, and happens at most once in 10 T. That
      * interval doubles with each failed transfer.
@@ -73,6 +77,7 @@ final class RecoveryChecker {
                     "the feature level is not activated");
             group.group().codec().simulate(false, simulation.profile().has(Fault.MUTABLE_STATE));
         }
+        compare(COMPARISONS_UNDER_LOAD_MAX);
         group.clients().close();
         await(() -> group.clients().open() == 0, "calls are still in flight");
         await(() -> group.nodes().stream().allMatch(SimNode::serves), "a replica that was stopped is not started");
@@ -83,6 +88,7 @@ final class RecoveryChecker {
         lastCalls(call -> call.status == SimCall.Status.OK);
         await(this::caughtUp, "not all replicas have applied the same entries");
         equal();
+        compare(1);
         if (members().featureLevel() >= FeatureLevel.LINEAGE) {
             await(this::removedNodesKnow, "a removed node does not report its removal");
         }
@@ -107,6 +113,30 @@ final class RecoveryChecker {
                     expected.test(call),
                     call + " on " + call.node + " ended " + call.status + " (" + call.answer
                             + ") although all faults have ended");
+        }
+    }
+
+    /** Requires a hash from every healthy member, in runs that compare states. */
+    private void compare(int triesMax) {
+        StateComparisons comparisons = group.comparisons();
+        for (int tries = 1; comparisons != null; tries++) {
+            // A gateway learns the group's id shortly after its replica has started.
+            simulation.runUntil(simulation.now() + timeout);
+            await(() -> !healthy().isEmpty(), "there is no leader");
+            List<SimNode> members = healthy();
+            List<HashCollector.Result> results = new ArrayList<>();
+            comparisons.start(members.get(members.size() - 1), (Simulation.RECOVERY - 2) * timeout, results::add);
+            await(() -> !results.isEmpty(), "a comparison of states is still in flight");
+            HashCollector.Result result = results.get(0);
+            if (healthy().stream()
+                    .filter(members::contains)
+                    .map(SimNode::name)
+                    .allMatch(result.hashes()::containsKey)) {
+                return;
+            }
+            require(
+                    tries < triesMax,
+                    "a comparison of states ended with " + result + " although all faults have ended");
         }
     }
 

@@ -18,6 +18,7 @@ import io.murmuration.testkit.sim.node.SimRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds one group of a simulation run: its replicas, clients, operators and checkers. It delegates its replicas'
@@ -33,6 +34,7 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     private final LeadershipChecker leadership;
     private final InvariantChecker invariants;
     private SimObserver observer;
+    private @Nullable StateComparisons comparisons;
 
     /**
      * Creates a group without replicas.
@@ -76,8 +78,22 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
         operators.begin();
     }
 
+    void beginComparisons(SimRandom random) {
+        comparisons = new StateComparisons(this, random);
+        comparisons.begin();
+    }
+
+    /** The comparisons of states, or null if this run has none. */
+    @Nullable
+    StateComparisons comparisons() {
+        return comparisons;
+    }
+
     /** Ends the faults. */
     void calm() {
+        if (comparisons != null) {
+            comparisons.calm();
+        }
         operators.calm();
         leadership.calm();
     }
@@ -92,6 +108,11 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     @Override
     public void post(SimNode node, ActorKind from, ActorKind to, Object message) {
         simulation.post(node, from, to, message);
+    }
+
+    @Override
+    public void postLater(SimNode node, ActorKind to, long nanos, Object message) {
+        simulation.postLater(node, to, nanos, message);
     }
 
     @Override

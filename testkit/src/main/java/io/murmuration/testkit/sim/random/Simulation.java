@@ -34,6 +34,9 @@ public final class Simulation {
     /** The time allowed for each recovery step after the last fault, in election timeouts. */
     static final int RECOVERY = 20;
 
+    /** Chosen so that the regression seeds and those in the guide compare no states, which would change their runs. */
+    private static final long COMPARISONS_SALT = 273;
+
     private final FaultProfile profile;
     private final GroupProfile groupProfile;
     private final LeadershipProfile leadership;
@@ -53,6 +56,7 @@ public final class Simulation {
     private final SimRandom ends;
     private final SimRandom strays;
     private final SimRandom incidents;
+    private final SimRandom comparisons;
     private final long[] localAt;
     private final long[] pausedUntil;
     private long now;
@@ -79,6 +83,8 @@ public final class Simulation {
         if (!profile.faults.isEmpty() || allowed.size() < Fault.values().length) {
             profile.drawIncident(leadership.others(allowed), groupProfile.count == 1, incidents);
         }
+        this.comparisons = new SimRandom(~seed + COMPARISONS_SALT);
+        profile.drawVerify(leadership.others(allowed), comparisons);
         this.upgrades = new RollingUpgrades(this, named.names().size(), upgrading);
         SimGroup first = named.foundedBy(profile.founders(named.names().size(), new SimRandom(~seed)));
         int nodes = first.names().size();
@@ -142,6 +148,9 @@ public final class Simulation {
         stalls.begin();
         idlePeriods.begin();
         upgrades.begin();
+        if (profile.has(Fault.VERIFY)) {
+            groups.forEach(group -> group.beginComparisons(comparisons.split()));
+        }
         runUntil(nanos);
         RecoveryChecker.demand(this);
     }
@@ -233,6 +242,10 @@ public final class Simulation {
         }
         localAt[channel] = Math.max(localAt[channel], at);
         add(localAt[channel], node, node.lifeOf(to), from.word(), to, message);
+    }
+
+    void postLater(SimNode node, ActorKind to, long nanos, Object message) {
+        add(now + nanos, node, node.lifeOf(to), null, to, message);
     }
 
     void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
