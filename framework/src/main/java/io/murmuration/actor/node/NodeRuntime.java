@@ -67,6 +67,7 @@ public final class NodeRuntime {
      * @param system the node's ActorSystem
      */
     public NodeRuntime(ActorSystem<?> system) {
+        PlaintextCheck.requireTlsIfConfigured(system.settings().config());
         this.system = system;
         this.metrics = NodeMetrics.of(system);
         this.actor = system.systemActorOf(
