@@ -174,7 +174,7 @@ final class NodeClient {
         if (status == 401 || status == 403) {
             return new CommandException(ExitCodes.UNAUTHORIZED, "unauthorized", url + ": " + message);
         }
-        if (!body.path("code").isTextual() || status < 400) {
+        if (!body.path("error").isTextual() || !body.path("code").isTextual() || status < 400) {
             return notAdminApi("HTTP " + status);
         }
         String code = body.path("code").textValue();

@@ -106,6 +106,13 @@ final class RemoteCommandTest {
     }
 
     @Test
+    void recognizesAnApplicationsOwnPort() {
+        serve("groups", 404, "{\"code\": \"not_found\"}");
+
+        assertThat(CommandRun.of("status", "--url", url).exits(3).err()).contains("use the management port");
+    }
+
+    @Test
     void followsNoRedirect() {
         AtomicInteger followed = new AtomicInteger();
         server.createContext("/elsewhere", exchange -> {
