@@ -20,6 +20,7 @@ public final class RequestRecorder {
 
     private final boolean enabled;
     private final Map<RequestOutcome, LongAdder> outcomes = new EnumMap<>(RequestOutcome.class);
+    private final LongAdder succeeded;
     private final Latency latency = new Latency();
     private final PendingResult.Observer untimed = this::count;
 
@@ -32,6 +33,7 @@ public final class RequestRecorder {
         for (RequestOutcome outcome : RequestOutcome.values()) {
             outcomes.put(outcome, new LongAdder());
         }
+        succeeded = counter(RequestOutcome.OK);
     }
 
     /** Records a request when it completes. {@code askedAt} is its start, from {@code System.nanoTime}. */
@@ -61,7 +63,8 @@ public final class RequestRecorder {
     }
 
     private void count(@Nullable Throwable failure) {
-        counter(RequestOutcome.of(failure)).increment();
+        LongAdder counter = failure == null ? succeeded : counter(RequestOutcome.of(failure));
+        counter.increment();
     }
 
     private void countAndTime(@Nullable Throwable failure, long askedAt) {
