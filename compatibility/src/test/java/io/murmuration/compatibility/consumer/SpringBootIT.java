@@ -33,6 +33,7 @@ final class SpringBootIT {
         project = new Project(temporary);
         project.writePom(
                 Project.dependency("org.springframework.boot", "spring-boot-starter-web", "")
+                        + Project.dependency("org.springframework.boot", "spring-boot-starter-actuator", "")
                         + Project.murmuration("cluster-bootstrap"),
                 """
                 <parent>
@@ -54,6 +55,8 @@ final class SpringBootIT {
             n1.awaitOutput("Started InventoryApplication");
             n2.awaitOutput("Started InventoryApplication");
             assertThat(Http.post(ports.get(1), "/restock/0")).isEqualTo("200 1");
+            assertThat(Http.get(ports.get(1), "/actuator/prometheus"))
+                    .contains("murmuration_asks_total{node=\"n2\",outcome=\"ok\"} 1.0");
 
             // Longer than a node that owns the shutdown lets its process live. The command needs both nodes.
             CompletableFuture<String> inFlight = Http.send("POST", ports.get(0), "/restock/11");
@@ -70,6 +73,7 @@ final class SpringBootIT {
         return project.java(
                 "-Dserver.address=127.0.0.1",
                 "-Dserver.port=" + ports.get(n - 1),
+                "-Dmanagement.endpoints.web.exposure.include=prometheus",
                 "-Dmurmuration.node=n" + n,
                 "-Dmurmuration.members=n1,n2",
                 "-Dmurmuration.addresses=n1=127.0.0.1:" + ports.get(2) + ",n2=127.0.0.1:" + ports.get(3),

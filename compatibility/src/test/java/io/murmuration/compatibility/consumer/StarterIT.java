@@ -113,6 +113,7 @@ final class StarterIT {
             assertThat(Http.post(port + 1, "/items/bolt/restock/10")).isEqualTo("200 10");
             assertThat(Http.post(port + 2, "/items/bolt/reserve/3")).isEqualTo("200 7");
             assertThat(Http.get(port + 21, "/cluster/members")).startsWith("200 ");
+            assertThat(Http.get(port + 21, "/metrics")).contains("murmuration_role{");
             String answer =
                     await().atMost(LONG).until(() -> Http.get(port + 1, "/leader"), it -> it.matches("200 n\\d"));
             int leader = Integer.parseInt(answer.substring("200 n".length()));

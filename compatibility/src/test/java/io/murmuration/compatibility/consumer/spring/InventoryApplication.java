@@ -1,7 +1,9 @@
 package io.murmuration.compatibility.consumer.spring;
 
 import com.example.inventory.Inventory;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.murmuration.Group;
+import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
@@ -32,6 +34,13 @@ public class InventoryApplication {
         return node.start(Group.of("inventory", Inventory.machine()));
     }
     // sample beans ends
+
+    // sample metrics begins
+    @Bean
+    MeterBinder murmurationMetrics(MurmurationNode node) {
+        return Murmuration.get(node.system()).metrics();
+    }
+    // sample metrics ends
 
     @RestController
     record SlowController(Replica<Inventory> inventory) {

@@ -1,0 +1,254 @@
+package io.murmuration.bootstrap;
+
+import static io.murmuration.bootstrap.LocalNodes.LONG;
+import static io.murmuration.bootstrap.LocalNodes.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.Murmuration;
+import io.murmuration.Replica;
+import io.murmuration.bootstrap.tls.TestAuthority;
+import io.murmuration.testkit.jvm.FreePorts;
+import java.io.File;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the files in {@code monitoring} and the table of metrics against real nodes, promtool and Prometheus. */
+@Tag("extended")
+final class MonitoringIT {
+    private static final Path MONITORING =
+            Path.of("../monitoring").toAbsolutePath().normalize();
+    private static final Path PAGE = Path.of("../docs/operations/monitoring.md");
+    private static final Pattern ROW = Pattern.compile("\\| `murmuration_(\\w+)` \\| (\\w+) \\|(.*?)\\| (.*) \\|");
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    @TempDir
+    private Path folder;
+
+    private final int port = FreePorts.take(1).get(0);
+    private MetricsNodes nodes;
+    private Process prometheus;
+
+    @BeforeEach
+    void createNodes() {
+        nodes = new MetricsNodes(folder);
+    }
+
+    @AfterEach
+    void stopAll() throws InterruptedException {
+        if (prometheus != null) {
+            prometheus.destroyForcibly().waitFor();
+        }
+        nodes.close();
+    }
+
+    @Test
+    void promtoolAcceptsTheConfigurationAndTheRules() throws Exception {
+        promtool("", "check", "config", "prometheus.yml");
+        promtool("", "check", "rules", "--lint-fatal", "alerts.yml");
+        promtool("", "test", "rules", "alerts-test.yml");
+
+        assertThat(matches("alertname: (\\w+)", MONITORING.resolve("alerts-test.yml")))
+                .isEqualTo(alerts());
+        assertThat(matches("\\| `(Murmuration\\w+)` \\|", PAGE)).isEqualTo(alerts());
+    }
+
+    @Test
+    void theTableListsExactlyWhatANodeExports() throws Exception {
+        Scrape scrape = scrapeOfEveryMetric();
+
+        Set<String> exported = new TreeSet<>();
+        for (String line :
+                scrape.text().lines().filter(line -> line.startsWith("# TYPE")).toList()) {
+            String[] words = line.substring("# TYPE murmuration_".length()).split(" ", -1);
+            if (!words[0].endsWith("_seconds_max")) {
+                Set<String> labels = new TreeSet<>();
+                scrape.select(words[0] + (words[1].equals("histogram") ? "_count" : ""))
+                        .forEach(sample -> labels.addAll(sample.labels().keySet()));
+                assertThat(labels.remove("node")).as(line).isTrue();
+                exported.add(words[0] + " " + words[1] + " " + labels);
+            }
+        }
+        Set<String> listed = new TreeSet<>();
+        ROW.matcher(Files.readString(PAGE))
+                .results()
+                .forEach(row -> listed.add(row.group(1) + " " + row.group(2) + " ["
+                        + row.group(3).replace("`", "").strip() + "]"));
+        assertThat(listed).isEqualTo(exported);
+        promtool(scrape.text(), "check", "metrics");
+    }
+
+    @Test
+    void prometheusScrapesOverTlsAndEvaluatesEveryQueryAndAlert() throws Exception {
+        requireProgram("prometheus");
+        TestAuthority authority = new TestAuthority("cluster");
+        TestAuthority.Identity client = authority.issue(folder, "prometheus");
+        Replica<Long> replica =
+                startTwoMembers(n -> authority.issue(folder, "n" + n).options());
+        startPrometheus(Files.readString(MONITORING.resolve("prometheus-tls.yml"))
+                .replace("/etc/prometheus/murmuration/ca.crt", client.ca().toString())
+                .replace(
+                        "/etc/prometheus/murmuration/tls.crt",
+                        client.certificate().toString())
+                .replace("/etc/prometheus/murmuration/tls.key", client.key().toString()));
+
+        Awaitility.await()
+                .atMost(LONG)
+                .ignoreExceptions()
+                .until(() -> query("up == 1").size() == 2);
+        JsonNode dashboard =
+                JSON.readTree(MONITORING.resolve("grafana-dashboard.json").toFile());
+        List<String> queries = new ArrayList<>(dashboard.findValuesAsText("expr"));
+        dashboard.findValuesAsText("query").stream()
+                .filter(variable -> variable.startsWith("label_values("))
+                .forEach(variable -> queries.add(variable.replaceFirst("label_values\\((.*), \\w+\\)", "$1")));
+        assertThat(queries).hasSizeGreaterThan(30);
+        for (String expression : queries) {
+            Awaitility.await()
+                    .alias(expression)
+                    .pollDelay(Duration.ZERO)
+                    .atMost(LONG)
+                    .until(() -> {
+                        MetricsNodes.add(replica);
+                        result(replica.read(sum -> sum));
+                        return query(expression).findValues("value").stream()
+                                .anyMatch(value -> !value.get(1).asText().equals("NaN"));
+                    });
+        }
+        checkRules();
+
+        assertThat(query("ALERTS{alertname=~'Murmuration(NodeDown|NoLeader)'}")).isEmpty();
+        nodes.stop(2);
+        Awaitility.await()
+                .atMost(LONG)
+                .until(() -> query("ALERTS{alertname=~'Murmuration(NodeDown|NoLeader)'}")
+                                .size()
+                        == 2);
+    }
+
+    /** A rule whose selector matches no series would never fire. */
+    private void checkRules() throws IOException {
+        Awaitility.await()
+                .atMost(LONG)
+                .untilAsserted(() -> assertThat(api("rules").findValuesAsText("health"))
+                        .hasSameSizeAs(alerts())
+                        .containsOnly("ok"));
+        for (String rule : api("rules").findValuesAsText("query")) {
+            Matcher selector = Pattern.compile("murmuration_\\w+(\\{.*?})?").matcher(rule);
+            while (selector.find()) {
+                assertThat(query(selector.group())).as(rule).isNotEmpty();
+            }
+        }
+    }
+
+    private Scrape scrapeOfEveryMetric() {
+        startTwoMembers(n -> List.of());
+        return nodes.await(1, scrape -> {
+            assertThat(scrape.select("snapshot_age_seconds")).isNotEmpty();
+            assertThat(scrape.select("follower_lag_entries")).isNotEmpty();
+            assertThat(scrape.select("findings")).isNotEmpty();
+        });
+    }
+
+    /** Returns n1's replica, which leads and has a snapshot. A second group lacks a member, and so has a finding. */
+    private Replica<Long> startTwoMembers(IntFunction<List<String>> options) {
+        Murmuration n1 = nodes.start(1, "n1,n2", options.apply(1).toArray(String[]::new));
+        nodes.start(2, "n1,n2", options.apply(2).toArray(String[]::new)).start(nodes.group("a"));
+        n1.start(nodes.group("incomplete"));
+        Replica<Long> replica = n1.start(nodes.group("a"));
+        MetricsNodes.add(replica);
+        result(replica.transferLeadership("n1", LONG));
+        replica.requestSnapshot();
+        return replica;
+    }
+
+    private void startPrometheus(String sample) throws IOException {
+        String targets = "['127.0.0.1:%d', '127.0.0.1:%d']".formatted(nodes.managementPort(1), nodes.managementPort(2));
+        String configuration =
+                sample.replaceFirst("targets: .*", "targets: " + targets).replace("15s", "2s");
+        assertThat(configuration).doesNotContain("example.com");
+        Files.copy(MONITORING.resolve("alerts.yml"), folder.resolve("alerts.yml"));
+        Files.writeString(folder.resolve("prometheus.yml"), configuration);
+        prometheus = new ProcessBuilder(
+                        "prometheus",
+                        "--config.file=prometheus.yml",
+                        "--storage.tsdb.path=tsdb",
+                        "--web.listen-address=127.0.0.1:" + port)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(new File("target/prometheus.log"))
+                .start();
+    }
+
+    /** Evaluates an expression, with the dashboard's variables set as Grafana sets them for "All". */
+    private JsonNode query(String expression) throws IOException {
+        String resolved = expression
+                .replace("$job", "murmuration")
+                .replace("$instance", ".*")
+                .replace("$group", ".*")
+                .replace("$__rate_interval", "1m");
+        return api("query?query=" + URLEncoder.encode(resolved, StandardCharsets.UTF_8))
+                .get("result");
+    }
+
+    private JsonNode api(String path) throws IOException {
+        HttpResponse<String> response = MetricsNodes.get(port, "/api/v1/" + path);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return JSON.readTree(response.body()).get("data");
+    }
+
+    private static Set<String> alerts() throws IOException {
+        return matches("- alert: (\\w+)", MONITORING.resolve("alerts.yml"));
+    }
+
+    private static Set<String> matches(String pattern, Path file) throws IOException {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(file))
+                .results()
+                .map(match -> match.group(1))
+                .collect(Collectors.toSet());
+    }
+
+    private void promtool(String input, String... arguments) throws Exception {
+        requireProgram("promtool");
+        Process process = new ProcessBuilder(Stream.concat(Stream.of("promtool"), Stream.of(arguments))
+                        .toList())
+                .directory(MONITORING.toFile())
+                .redirectInput(Files.writeString(folder.resolve("input"), input).toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+    }
+
+    private static void requireProgram(String name) {
+        boolean found = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
+        assertThat(found || !"true".equals(System.getenv("CI")))
+                .as("%s is on the PATH", name)
+                .isTrue();
+        assumeTrue(found, name + " is not installed");
+    }
+}

@@ -1,0 +1,153 @@
+# Prometheus alert rules. They use only a node's totals and maxima, which cover all of its groups whatever
+# murmuration.metrics.groups-max is. The series murmuration_findings names the affected groups.
+groups:
+  - name: murmuration
+    rules:
+      - alert: MurmurationNodeDown
+        expr: up{job=~"murmuration.*"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped."
+          description: "Check the process, the management port and the certificates."
+
+      - alert: MurmurationNoLeader
+        expr: murmuration_replicas_with_finding{kind="no_leader"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} groups have no leader on {{ $labels.instance }}."
+          description: "Check that a majority of the voters is running and reachable. Run murmuration explain on this node."
+
+      - alert: MurmurationNotCommitting
+        expr: murmuration_replicas_with_finding{kind="not_committed"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} groups commit nothing on {{ $labels.instance }}."
+          description: "A majority does not acknowledge entries. Run murmuration explain on the leader."
+
+      - alert: MurmurationStalled
+        expr: murmuration_replicas_with_finding{kind="stalled"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} replicas have stalled on {{ $labels.instance }}."
+          description: "Check the disk, and take a thread dump to find a blocked fold."
+
+      - alert: MurmurationConflictingHistories
+        expr: murmuration_replicas_with_finding{kind=~"forked|other_group"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} groups on {{ $labels.instance }} have members with another history or identity."
+          description: "Run murmuration explain on this node. Keep all data directories."
+
+      - alert: MurmurationReplicaDown
+        expr: murmuration_replicas_with_finding{kind="replica_down"} > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} replicas are not participating on {{ $labels.instance }}."
+          description: "Run murmuration explain on this node."
+
+      - alert: MurmurationMemberBehind
+        expr: murmuration_replicas_with_finding{kind="member_behind"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} groups on {{ $labels.instance }} have a member that lags or does not respond."
+          description: "Another failure may cost the majority. Run murmuration explain on this node."
+
+      - alert: MurmurationApplyBehind
+        expr: murmuration_replicas_with_finding{kind="not_applied"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} replicas on {{ $labels.instance }} do not keep up with their committed entries."
+          description: "Look for slow folds or a snapshot download. Run murmuration explain on this node."
+
+      - alert: MurmurationSnapshotFailed
+        expr: murmuration_replicas_with_finding{kind="snapshot_failed"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last snapshot of {{ $value }} replicas on {{ $labels.instance }} failed."
+          description: "Their logs grow until a snapshot succeeds. Run murmuration explain on this node."
+
+      - alert: MurmurationMembershipChangeStuck
+        expr: murmuration_replicas_with_finding{kind="members_changing"} > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Membership changes have been in progress on {{ $labels.instance }} for 30 minutes."
+          description: "Run murmuration explain on this node."
+
+      - alert: MurmurationSettingsDiffer
+        expr: murmuration_replicas_with_finding{kind="settings_differ"} > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Members of {{ $value }} groups on {{ $labels.instance }} have different timing settings."
+          description: "Use the same election-timeout and lease-reads on all nodes."
+
+      - alert: MurmurationReplicaFailed
+        expr: increase(murmuration_replica_failures_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A replica on {{ $labels.instance }} has stopped because of an error."
+          description: "The node's log gives the reason."
+
+      - alert: MurmurationLeaderUnstable
+        expr: increase(murmuration_leader_changes_total[5m]) > 0
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "Leaders have kept changing on {{ $labels.instance }} for 20 minutes."
+          description: "Check for GC pauses, a slow disk or packet loss, or raise murmuration.election-timeout."
+
+      - alert: MurmurationCommandsFailing
+        expr: |
+          sum by (job, instance) (rate(murmuration_asks_total{outcome!~"ok|rejected"}[5m]))
+            / sum by (job, instance) (rate(murmuration_asks_total[5m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "More than 5% of the commands on {{ $labels.instance }} fail."
+          description: "The outcome label of murmuration_asks_total shows why."
+
+      - alert: MurmurationReadsFailing
+        expr: |
+          sum by (job, instance) (rate(murmuration_reads_total{outcome!~"ok|failed"}[5m]))
+            / sum by (job, instance) (rate(murmuration_reads_total[5m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "More than 5% of the reads on {{ $labels.instance }} fail."
+          description: "The outcome label of murmuration_reads_total shows why."
+
+      - alert: MurmurationLogAlmostFull
+        expr: murmuration_max_log_usage_ratio > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A log on {{ $labels.instance }} is more than 80% full."
+          description: "A full log refuses commands. Look for failed snapshots or a lagging follower."
+
+      - alert: MurmurationSlowFsync
+        expr: |
+          histogram_quantile(0.99,
+            sum by (job, instance, le) (rate(murmuration_fsync_duration_seconds_bucket[5m]))) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 1% of the fsyncs on {{ $labels.instance }} take over 100 ms."
+          description: "Every command waits for an fsync. Use a faster or dedicated disk."
+
+      - alert: MurmurationDiskAlmostFull
+        expr: murmuration_disk_free_bytes / murmuration_disk_capacity_bytes < 0.1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Less than 10% of the data volume of {{ $labels.instance }} is free."
+          description: "The node exits when the disk is full. Free space or enlarge the volume."
