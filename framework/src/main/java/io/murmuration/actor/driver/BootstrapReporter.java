@@ -5,6 +5,8 @@ import io.murmuration.core.founding.Founding;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the gateway and the operator why a replica has not joined its group, and who the members are. */
@@ -12,6 +14,7 @@ final class BootstrapReporter {
     private final Founding core;
     private final GroupDriver.Host host;
     private @Nullable String obstacle;
+    private Optional<UUID> elsewhere = Optional.empty();
     private Members members = Members.NONE;
 
     BootstrapReporter(Founding core, GroupDriver.Host host) {
@@ -36,12 +39,13 @@ final class BootstrapReporter {
     void reportObstacle(boolean joined) {
         String why = core.obstacle().orElse(null);
         host.logOnce(why, core.needsOperator());
-        if (joined || why == null || why.equals(obstacle)) {
+        if (joined || why == null || (why.equals(obstacle) && core.elsewhere().equals(elsewhere))) {
             return;
         }
         obstacle = why;
+        elsewhere = core.elsewhere();
         host.toGateway(new GatewayMessage.ReplicaDown(core.needsOperator() ? "waiting" : "founding", why));
-        core.elsewhere().ifPresent(id -> host.toGateway(new GatewayMessage.GroupIs(id)));
+        elsewhere.ifPresent(id -> host.toGateway(new GatewayMessage.GroupIs(id)));
     }
 
     /** The gateway looks for the leader among the current members, which may differ from the initial ones. */
