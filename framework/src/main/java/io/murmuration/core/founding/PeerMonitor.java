@@ -243,11 +243,13 @@ public final class PeerMonitor {
     /**
      * Whether this group was bootstrapped by mistake: it still has its initial members, and a live group has all of
      * them under other incarnations, plus further voters. Two installations with the same node names fail the last
-     * condition, so neither halts the other. A restored or recovered group is never a mistake.
+     * condition, so neither halts the other. A restored or recovered group is never a mistake. A node that is being
+     * added cannot tell, because it knows only the initial members until it has caught up.
      */
     private boolean isDuplicateOf(Members original) {
         List<String> own = members.votingNodes();
         return predecessors.isEmpty()
+                && founded.contains(self)
                 && members.bare().equals(founded.bare())
                 && members.everyone()
                         .allMatch(peer -> original.named(peer.node()).isPresent() && !original.contains(peer))

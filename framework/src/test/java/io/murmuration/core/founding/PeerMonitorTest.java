@@ -128,6 +128,13 @@ class PeerMonitorTest {
     }
 
     @Test
+    void aNodeThatIsBeingAddedNeverTakesItsGroupForAMistake() {
+        Members survivor = members("n2");
+
+        assertThat(halts(survivor, survivor, others("n1", "n2", "n3"))).isFalse();
+    }
+
+    @Test
     void onlyARecoveryStopsThePredecessorsAndOnlyInReply() {
         UUID between = new UUID(3, 3);
         assertThat(supersedes(Predecessors.NONE.recovering(OTHER))).isTrue();
