@@ -108,6 +108,12 @@ public final class Founding {
         }
     }
 
+    /** As on a client, another group of this name takes the place of one that nobody has confirmed for 40 T. */
+    private static final int FORGET_TICKS = 80;
+
+    /** Names come from other nodes, so their number needs a bound. */
+    private static final int WITH_BACKUP_MAX = 64;
+
     private final String node;
     private final List<String> others;
     private final boolean founds;
@@ -130,13 +136,14 @@ public final class Founding {
 
     private final Map<String, UUID> empty = new TreeMap<>();
     private @Nullable UUID elsewhere;
+    private int unconfirmedTicks;
     private @Nullable String obstacle;
     private final KnownNodes contacts = new KnownNodes();
 
     /** Null unless this node holds a restored backup and has not joined a group. */
     private @Nullable RestoredMembers restored;
 
-    /** On a node without a backup, the initial members that hold one. */
+    /** On a node without a backup, the nodes that hold one. No empty group may start in its place. */
     private final Set<String> withBackup = new TreeSet<>();
 
     /**
@@ -223,6 +230,7 @@ public final class Founding {
 
     /** Repeats the requests. The shell calls it every T/2 until the node has joined. */
     public List<Effect> tick() {
+        unconfirmedTicks = Math.min(unconfirmedTicks + 1, FORGET_TICKS);
         return group != null || inFlight != null ? List.of() : ask();
     }
 
@@ -379,11 +387,12 @@ public final class Founding {
     }
 
     private List<Effect> announce(RestoredMembers backup) {
+        backup.nextRound();
         Members founders = backup.founders();
         if (founders != null && contacts.asked()) {
             return persist(new StoreRecord.Founded(backup.point().groupId(newGroupId), founders));
         }
-        return Stream.of(backup.nextRound(), others, contacts.ask())
+        return Stream.of(backup.others(), others, contacts.ask())
                 .flatMap(List::stream)
                 .distinct()
                 .map(other -> (Effect) new Send(other, backup.announcement()))
@@ -396,8 +405,7 @@ public final class Founding {
         }
         if (restored != null) {
             restored.heardBackup(from, origin);
-        } else if (others.contains(from.node())) {
-            empty.remove(from.node());
+        } else if (withBackup.size() < WITH_BACKUP_MAX) {
             withBackup.add(from.node());
         }
         return List.of();
@@ -416,7 +424,11 @@ public final class Founding {
     }
 
     private boolean complete() {
-        return founds && obstacle == null && empty.keySet().containsAll(others) && contacts.asked();
+        return founds
+                && obstacle == null
+                && withBackup.isEmpty()
+                && empty.keySet().containsAll(others)
+                && contacts.asked();
     }
 
     private List<Effect> answer(String to) {
@@ -435,10 +447,10 @@ public final class Founding {
             // A member that is still empty missed its Found or Invited, so resend it. Non-members wait to be added.
             return members.contains(asked) ? List.of(new Send(from, welcome(group, asked))) : List.of();
         }
+        withBackup.remove(from);
         if (restored != null || !others.contains(from)) {
             return List.of();
         }
-        withBackup.remove(from);
         empty.put(from, incarnation);
         return inFlight == null && complete() ? found() : List.of();
     }
@@ -469,7 +481,10 @@ public final class Founding {
             // A log that starts without the initial members would derive different configurations than the others.
             return atZero.equals(Members.NONE) ? List.of() : persist(new StoreRecord.Founded(known, atZero));
         }
-        elsewhere = elsewhere == null ? known : elsewhere;
+        if (elsewhere == null || elsewhere.equals(known) || unconfirmedTicks == FORGET_TICKS) {
+            elsewhere = known;
+            unconfirmedTicks = 0;
+        }
         obstacle = named.named(node)
                 .map(old -> BootstrapMessages.lostDisk(old, self))
                 .orElse(BootstrapMessages.notAdded(node));

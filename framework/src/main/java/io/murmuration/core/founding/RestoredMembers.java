@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,22 +19,28 @@ final class RestoredMembers {
     /** The announcements that precede a bootstrap, so that a group that has already started can object. */
     private static final int ROUNDS = 3;
 
+    /** An objection outlasts lost messages, but not a node that the operator has stopped or emptied. */
+    private static final int CONFLICT_ROUNDS = 20;
+
     /** Names come from other nodes, so their number needs a bound. */
     private static final int CONFLICTS_MAX = 64;
 
     private final Peer self;
     private final RestorePoint point;
-    private final Map<String, Peer> ready = new TreeMap<>();
+
+    /** The other members that hold the backup. One that has fallen silent may return with another incarnation. */
+    private final Map<String, Report<Peer>> ready = new TreeMap<>();
 
     /** What each node last reported against a bootstrap. */
-    private final Map<String, String> conflicts = new TreeMap<>();
+    private final Map<String, Report<String>> conflicts = new TreeMap<>();
 
-    private int rounds;
+    private long round;
+
+    private record Report<T>(T value, long round) {}
 
     RestoredMembers(Peer self, RestorePoint point) {
         this.self = self;
         this.point = point;
-        ready.put(self.node(), self);
     }
 
     RestorePoint point() {
@@ -44,10 +51,11 @@ final class RestoredMembers {
         return new FoundingRpc.HoldsBackup(self.incarnation(), point.origin());
     }
 
-    /** Counts a round of announcements, and returns the other initial members. */
-    List<String> nextRound() {
-        rounds = Math.min(rounds + 1, ROUNDS + 1);
-        return others();
+    /** Begins a round of announcements, and drops the reports that were not repeated. */
+    void nextRound() {
+        round++;
+        ready.values().removeIf(report -> round - report.round() > ROUNDS);
+        conflicts.values().removeIf(report -> round - report.round() > CONFLICT_ROUNDS);
     }
 
     List<String> others() {
@@ -59,9 +67,9 @@ final class RestoredMembers {
         forget(from.node());
         if (others().contains(from.node())) {
             if (origin == point.origin()) {
-                ready.put(from.node(), from);
+                ready.put(from.node(), new Report<>(from, round));
             } else {
-                conflicts.put(from.node(), BootstrapMessages.otherBackup(from.node()));
+                conflict(from.node(), BootstrapMessages.otherBackup(from.node()));
             }
         }
     }
@@ -70,24 +78,31 @@ final class RestoredMembers {
     void heardGroup(String node, UUID group) {
         forget(node);
         if (point.isStartOf(group) && conflicts.size() < CONFLICTS_MAX) {
-            conflicts.put(node, BootstrapMessages.restoredBefore(self.node(), node, group));
+            conflict(node, BootstrapMessages.restoredBefore(self.node(), node, group));
         } else if (others().contains(node)) {
-            conflicts.put(node, BootstrapMessages.notRestored(node, group));
+            conflict(node, BootstrapMessages.notRestored(node, group));
         }
     }
 
+    private void conflict(String node, String sentence) {
+        conflicts.put(node, new Report<>(sentence, round));
+    }
+
     private void forget(String node) {
-        if (!node.equals(self.node())) {
-            ready.remove(node);
-            conflicts.remove(node);
-        }
+        ready.remove(node);
+        conflicts.remove(node);
     }
 
     /** The initial members if this node is to bootstrap the group now, otherwise null. */
     @Nullable
     Members founders() {
-        boolean due = point.nodes().get(0).equals(self.node()) && rounds > ROUNDS;
-        return due && conflicts.isEmpty() && missing().isEmpty() ? Members.voting(ready.values()) : null;
+        boolean due = point.nodes().get(0).equals(self.node()) && round > ROUNDS + 1;
+        if (!due || !conflicts.isEmpty() || !missing().isEmpty()) {
+            return null;
+        }
+        return Members.voting(
+                Stream.concat(Stream.of(self), ready.values().stream().map(Report::value))
+                        .toList());
     }
 
     boolean hasConflict() {
@@ -95,10 +110,13 @@ final class RestoredMembers {
     }
 
     String obstacle() {
-        return conflicts.values().stream().findFirst().orElse(BootstrapMessages.restoring(missing()));
+        return conflicts.values().stream()
+                .map(Report::value)
+                .findFirst()
+                .orElse(BootstrapMessages.restoring(missing()));
     }
 
     private List<String> missing() {
-        return point.nodes().stream().filter(node -> !ready.containsKey(node)).toList();
+        return others().stream().filter(node -> !ready.containsKey(node)).toList();
     }
 }

@@ -7,6 +7,7 @@ import io.murmuration.core.founding.Founding.Persist;
 import io.murmuration.core.founding.Founding.Send;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.FoundingRpc.AreYouEmpty;
 import io.murmuration.core.model.FoundingRpc.Empty;
 import io.murmuration.core.model.FoundingRpc.Found;
@@ -99,6 +100,37 @@ class FoundingTest {
         n1.on("n2", new Empty(N2.incarnation()));
 
         assertThat(n1.on("n3", new Empty(N3.incarnation()))).isEmpty();
+    }
+
+    @Test
+    void neverFoundsAnEmptyGroupWhileAnyNodeHoldsABackup() {
+        Founding n1 = prepared(N1);
+        n1.on("n4", new FoundingRpc.HoldsBackup(N4.incarnation(), 5));
+        n1.on("n2", new Empty(N2.incarnation()));
+
+        assertThat(n1.on("n3", new Empty(N3.incarnation()))).isEmpty();
+        assertThat(n1.obstacle()).get().asString().contains("a backup was restored on n4");
+
+        n1.on("n4", new Empty(new UUID(0, 44)));
+        assertThat(n1.tick()).containsExactly(new Persist(new Founded(GROUP, ALL)));
+    }
+
+    @Test
+    void aNodeThatWaitsFollowsAnotherGroupOnlyOnceTheKnownOneIsSilent() {
+        Founding n4 = prepared(N4);
+        UUID recovered = new UUID(8, 8);
+        for (int tick = 0; tick < 200; tick++) {
+            n4.tick();
+            n4.on("n1", new Knows(GROUP, ALL, ALL));
+            n4.on("n2", new Knows(recovered, ALL, ALL));
+        }
+        for (int tick = 0; tick < 80; tick++) {
+            assertThat(n4.elsewhere()).contains(GROUP);
+            n4.tick();
+            n4.on("n2", new Knows(recovered, ALL, ALL));
+        }
+
+        assertThat(n4.elsewhere()).contains(recovered);
     }
 
     @Test
