@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
 import io.murmuration.core.model.RestorePoint;
-import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.SuccessorRecords;
 import io.murmuration.persistence.OfflineStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -120,7 +120,7 @@ final class RestoreCommand implements Callable<Integer> {
                 backup.info().bytes()));
         SuccessorWriter writer = new SuccessorWriter(storage, backup.info().group(), node);
         writer.saveSnapshot(point, List.of(), backup.snapshotBytes(), backup::copySnapshot);
-        writer.append(new StoreRecord.Prepared(writer.self().incarnation()), new StoreRecord.Restored(point));
+        writer.append(SuccessorRecords.restored(point, writer.self()));
     }
 
     private void report(Map<String, BackupSource> backups, Map<String, RestorePoint> points, List<String> members) {

@@ -47,7 +47,7 @@ final class SuccessorWriter {
     }
 
     /** Appends the records atomically. */
-    void append(StoreRecord... records) {
+    void append(List<StoreRecord> records) {
         RecordSerializer serializer = new RecordSerializer();
         long highest = storage.highestSequenceNr(persistenceId);
         List<Event> events = new ArrayList<>();

@@ -2,7 +2,6 @@ package io.murmuration.tool;
 
 import io.murmuration.actor.StoredForms;
 import io.murmuration.actor.StoredForms.SnapshotHead;
-import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -13,7 +12,7 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.StartingPoint;
-import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.SuccessorRecords;
 import io.murmuration.persistence.JournalInspection;
 import io.murmuration.persistence.JournalInspection.SnapshotEntry;
 import io.murmuration.persistence.OfflineStorage;
@@ -114,13 +113,6 @@ record Survivor(
         return Math.max(snapshot, journal.commit());
     }
 
-    /** All entries after the snapshot. Those not known to be committed may have been acknowledged, so they are kept. */
-    List<Entry> tail() {
-        return journal.entries().stream()
-                .filter(entry -> entry.index() > snapshot)
-                .toList();
-    }
-
     /**
      * Replaces the replica with the only member of a new group. One atomic journal write makes the switch, so a node
      * that starts after a crash finds either the old replica or the new one.
@@ -132,36 +124,22 @@ record Survivor(
             throw CommandException.unusable(
                     name.node() + " has run since its data was read. Stop it, and run the command again.");
         }
-        Members old = journal.members();
-        RestorePoint point = new RestorePoint(
-                UUID.randomUUID().getMostSignificantBits(),
-                start,
-                List.of(name.node()),
-                old.featureLevel(),
-                old.predecessors().recovering(group()));
+        RestorePoint point = SuccessorRecords.recoveryPoint(
+                journal, name.node(), UUID.randomUUID().getMostSignificantBits(), start);
+        List<Entry> tail = SuccessorRecords.tail(journal, snapshot);
         SuccessorWriter writer = new SuccessorWriter(storage, name.group(), name.node());
         String owner = name.persistenceId() + "|" + self().incarnation();
         if (snapshot == 0) {
-            writer.saveSnapshot(point, tail(), 0, out -> {});
+            writer.saveSnapshot(point, tail, 0, out -> {});
         } else {
             writer.saveSnapshot(
                     point,
-                    tail(),
+                    tail,
                     storage.snapshotBytes(owner, snapshot),
                     out -> storage.copySnapshot(owner, snapshot, out));
         }
         UUID id = point.groupId(UUID.randomUUID());
-        Members founded = Members.voting(List.of(writer.self()));
-        StoreRecord.Base base = new StoreRecord.Base(
-                id,
-                writer.self().incarnation(),
-                founded,
-                point.members(founded),
-                new Ballot(start.term(), null),
-                start);
-        writer.append(
-                new StoreRecord.Erased(group(), self().incarnation(), 0),
-                new StoreRecord.SnapshotInstalled(base, null));
+        writer.append(SuccessorRecords.recovered(journal, point, writer.self(), id));
         for (String obsolete : snapshotOwners) {
             storage.deleteSnapshots(obsolete);
         }
