@@ -251,11 +251,12 @@ abstract class RemoteCommand implements Callable<Integer> {
         return id;
     }
 
-    /** Prints progress when it changes, and repeats it every few seconds. */
+    /** Prints progress when more than its numbers has changed, and otherwise every few seconds. */
     final void progress(String text) {
         Duration now = elapsed();
-        if (!text.equals(lastProgress) || now.minus(lastProgressAt).compareTo(PROGRESS_REPEAT) >= 0) {
-            lastProgress = text;
+        String wording = text.replaceAll("\\b\\d[\\d,.]*", "0");
+        if (!wording.equals(lastProgress) || now.minus(lastProgressAt).compareTo(PROGRESS_REPEAT) >= 0) {
+            lastProgress = wording;
             lastProgressAt = now;
             output.progress("[" + now.toSeconds() + " s] " + text);
         }
