@@ -100,6 +100,9 @@ final class DiscoveryConfig {
         Map<String, Object> keys = new HashMap<>();
         // Served with static addresses too, so that a cluster can move to discovery one node at a time.
         keys.put("pekko.management.http.routes.murmuration-identity", IdentityRoute.class.getName());
+        if (!hasPekkoDiscovery(all)) {
+            keys.put("pekko.management.http.routes.cluster-bootstrap", "");
+        }
         if (!enabled()) {
             return ConfigFactory.parseMap(keys, ORIGIN);
         }
@@ -134,7 +137,10 @@ final class DiscoveryConfig {
      */
     private static String selectedInPekko(Config all) {
         boolean cluster = all.getString("pekko.actor.provider").matches("cluster|.*ClusterActorRefProvider");
-        if (!cluster || !all.getBoolean(MANAGEMENT) || !all.getList(SEED_NODES).isEmpty()) {
+        if (!cluster
+                || !hasPekkoDiscovery(all)
+                || !all.getBoolean(MANAGEMENT)
+                || !all.getList(SEED_NODES).isEmpty()) {
             return STATIC;
         }
         String forBootstrap = all.getString(LOOKUP + "discovery-method");
@@ -148,9 +154,18 @@ final class DiscoveryConfig {
                 : general;
     }
 
+    /** A service with static addresses may exclude that module from its build. */
+    private static boolean hasPekkoDiscovery(Config all) {
+        return all.hasPath("pekko.discovery.aggregate.class");
+    }
+
     private void requireUsable(String chosen) {
         String selected = "The discovery method is \"" + chosen + "\"";
         boolean listed = !all.getStringList(CONTACT_POINTS).isEmpty();
+        if (!hasPekkoDiscovery(all)) {
+            throw new IllegalArgumentException(selected + ", but pekko-discovery is not on the class path; remove its"
+                    + " exclusion from your build, or set " + METHOD + " to static.");
+        }
         if (!method.matches("[\\w.-]+") || !all.hasPath("pekko.discovery." + method + ".class")) {
             throw new IllegalArgumentException(selected + "; set " + METHOD
                     + " (--discovery) to static, config, dns, kubernetes-api, or a method under pekko.discovery.");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import java.util.Map;
 import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap;
 import org.junit.jupiter.api.Test;
@@ -121,6 +122,19 @@ final class DiscoveryConfigTest {
                 load(GENERAL + " -Dpekko.extensions=[" + ClusterBootstrap.class.getName() + ",com.example.Own]");
 
         assertThat(config.getStringList("pekko.extensions")).containsExactly("com.example.Own");
+    }
+
+    @Test
+    void needsPekkoDiscoveryOnlyForDiscovery() {
+        Config excluded = load("--data-dir data").withoutPath("pekko.discovery");
+
+        assertThat(new DiscoveryConfig(selecting("auto", excluded)).enabled()).isFalse();
+        assertThatThrownBy(() -> new DiscoveryConfig(selecting("dns", excluded)))
+                .hasMessageContaining("pekko-discovery is not on the class path");
+    }
+
+    private static Config selecting(String method, Config config) {
+        return config.withValue(DiscoveryConfig.METHOD, ConfigValueFactory.fromAnyRef(method));
     }
 
     @Test
