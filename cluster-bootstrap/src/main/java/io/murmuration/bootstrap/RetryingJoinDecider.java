@@ -8,6 +8,9 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.discovery.ServiceDiscovery.ResolvedTarget;
+import org.apache.pekko.event.LogSource;
+import org.apache.pekko.event.Logging;
+import org.apache.pekko.event.MarkerLoggingAdapter;
 import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrapSettings;
 import org.apache.pekko.management.cluster.bootstrap.JoinDecision;
 import org.apache.pekko.management.cluster.bootstrap.JoinOtherSeedNodes;
@@ -32,6 +35,7 @@ import scala.concurrent.Future;
  */
 public final class RetryingJoinDecider extends LowestAddressJoinDecider {
     private final ActorSystem system;
+    private final MarkerLoggingAdapter pekkoLog;
     /** The seed nodes that Pekko Cluster is trying. Only Cluster Bootstrap's coordinator actor calls this class. */
     private Set<Address> trying = Set.of();
 
@@ -44,6 +48,13 @@ public final class RetryingJoinDecider extends LowestAddressJoinDecider {
     public RetryingJoinDecider(ActorSystem system, ClusterBootstrapSettings settings) {
         super(system, settings);
         this.system = system;
+        this.pekkoLog = Logging.withMarker(system, LowestAddressJoinDecider.class.getName(), LogSource.fromString());
+    }
+
+    /** Keeps Pekko's progress messages, one each second, under Pekko's logger name. */
+    @Override
+    public MarkerLoggingAdapter log() {
+        return pekkoLog;
     }
 
     @Override
