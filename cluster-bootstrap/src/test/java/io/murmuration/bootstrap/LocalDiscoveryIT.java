@@ -36,6 +36,7 @@ final class LocalDiscoveryIT {
         }
     }
 
+    /** The first node has a static address, as during a move to discovery. */
     @Test
     void nodesReachEachOtherOnlyThroughTheAdvertisedPorts() throws IOException {
         List<Integer> advertised = FreePorts.take(4);
@@ -43,25 +44,23 @@ final class LocalDiscoveryIT {
         for (int i = 0; i < 4; i++) {
             forwarders.add(new PortForwarder(advertised.get(i), bound.get(i)));
         }
+        List<String> places =
+                advertised.stream().map(port -> "127.0.0.1:" + port).toList();
+        List<List<String>> finding = List.of(
+                List.of("--addresses", "n1=" + places.get(0)),
+                List.of("--advertise", places.get(1), "--contact-points", places.get(2) + "," + places.get(3)));
         List<Replica<Long>> replicas = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            replicas.add(start(
-                    "n" + (i + 1),
-                    "n1,n2",
-                    List.of(
-                            "--contact-points",
-                            "127.0.0.1:" + advertised.get(2) + ",127.0.0.1:" + advertised.get(3),
-                            "--advertise",
-                            "localhost:" + advertised.get(i),
-                            "--bind",
-                            "127.0.0.1:" + bound.get(i),
-                            "-Dpekko.management.http.port=" + advertised.get(2 + i),
-                            "-Dpekko.management.http.bind-port=" + bound.get(2 + i))));
+            List<String> options = new ArrayList<>(finding.get(i));
+            options.addAll(List.of("--bind", "127.0.0.1:" + bound.get(i)));
+            options.add("-Dpekko.management.http.port=" + advertised.get(2 + i));
+            options.add("-Dpekko.management.http.bind-port=" + bound.get(2 + i));
+            replicas.add(start("n" + (i + 1), "n1,n2", options));
+            awaitPekkoCluster(i + 1);
         }
 
         assertThat(add(replicas.get(0))).isEqualTo(1);
         assertThat(add(replicas.get(1))).isEqualTo(2);
-        awaitPekkoCluster(2);
         assertThat(forwarders).allMatch(forwarder -> forwarder.connections() > 0);
     }
 
