@@ -87,9 +87,11 @@ public record TlsSettings(Path certificate, Path key, Path ca, Duration reloadIn
                     + ", which has no TLS. Remove one of the two settings.");
         }
         settings.get().read().requireValidForNode();
+        // A service with static addresses may exclude pekko-discovery, without which ContactPointTls cannot be loaded.
+        boolean hasDiscovery = config.hasPath("pekko.discovery.aggregate.class");
         return ConfigFactory.parseMap(
                         Map.of(TRANSPORT, "tls-tcp", PROVIDER, ArteryTls.class.getName()), "derived from " + PREFIX)
-                .withFallback(ContactPointTls.configure(config));
+                .withFallback(hasDiscovery ? ContactPointTls.configure(config) : config);
     }
 
     Credentials read() {
