@@ -207,7 +207,7 @@ final class GroupActions {
             throw ApiException.declined(status.node() + " is the only member of group " + status.group()
                     + ", so there is no other state to fetch. Nothing was changed.");
         }
-        if (Set.of("forked", "duplicate", "waiting", "founding").contains(status.role())) {
+        if (Set.of("forked", "duplicate", "superseded", "waiting", "founding").contains(status.role())) {
             throw ApiException.declined(
                     "A replica in the role " + status.role() + " cannot be reseeded. " + status.why());
         }

@@ -87,6 +87,16 @@ class SnapshotsTest {
     }
 
     @Test
+    void forgetsAFailureWhenAnotherSnapshotIsRequested() {
+        core.encodingFailed(at(5), "no serializer");
+        assertThat(core.view(now).failure()).isNotNull();
+
+        core.requested();
+
+        assertThat(core.view(now).failure()).isNull();
+    }
+
+    @Test
     void letsTheMachineGoOnWhenItsSnapshotFails() {
         assertThat(core.encodingFailed(at(5), "no serializer"))
                 .containsExactly(
