@@ -44,7 +44,7 @@ final class NodeCommand implements Callable<Integer> {
             names = "--member",
             paramLabel = "ID=HOST:PORT",
             description = "An initial member and its remoting address. Repeat it for every member, including this"
-                    + " node, identically on all nodes.")
+                    + " node, identically on all nodes. With discovery, give only the IDs of the other members.")
     private List<String> members = new ArrayList<>();
 
     @Option(
@@ -88,7 +88,8 @@ final class NodeCommand implements Callable<Integer> {
         }
         for (int i = 0; i < members.size(); i++) {
             String member = members.get(i);
-            if (!member.matches(MEMBER)) {
+            boolean discovered = !member.equals(id) && !member.contains("=");
+            if (!discovered && !member.matches(MEMBER)) {
                 throw new ParameterException(
                         spec.commandLine(), "--member \"" + member + "\" must look like n1=127.0.0.1:25521.");
             }

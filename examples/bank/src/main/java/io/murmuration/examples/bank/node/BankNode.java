@@ -32,7 +32,8 @@ public final class BankNode {
      * Starts the node of this process.
      *
      * @param self its name and ports
-     * @param members the name and address of each initial member, as {@code name=host:port}
+     * @param members the name and address of each initial member, as {@code name=host:port}; with discovery, the name
+     *     is enough for other nodes
      * @param dir the data directory; the node uses the subdirectory of its name
      * @return the running node, with its HTTP port bound
      * @throws FleetException if a port is taken or the directory cannot be used
@@ -62,20 +63,26 @@ public final class BankNode {
     }
 
     private static Config config(NodeSpec self, List<String> members, Path data) {
-        String names = members.stream()
-                .map(member -> member.substring(0, member.indexOf('=')))
-                .collect(Collectors.joining(","));
-        return NodeConfig.load(
+        String names = members.stream().map(member -> member.split("=", -1)[0]).collect(Collectors.joining(","));
+        List<String> addresses =
+                members.stream().filter(member -> member.contains("=")).toList();
+        Config config = NodeConfig.load(
                 "--node",
                 self.id(),
                 "--members",
                 names,
                 "--addresses",
-                String.join(",", members),
+                String.join(",", addresses),
                 "--data-dir",
                 data.toAbsolutePath().toString(),
                 "-Dpekko.management.http.hostname=" + self.host(),
                 "-Dpekko.management.http.port=" + self.managementPort());
+        if (addresses.size() < members.size()
+                && config.getString("murmuration.bootstrap.discovery.method").equals("static")) {
+            throw new FleetException("Not all of the members " + members + " have an address; give each as"
+                    + " n1=127.0.0.1:25521, or set MURMURATION_DISCOVERY or MURMURATION_CONTACT_POINTS.");
+        }
+        return config;
     }
 
     /** Waits until the node has ended, for whatever reason. */
