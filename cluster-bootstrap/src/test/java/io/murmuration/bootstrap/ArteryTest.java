@@ -5,7 +5,11 @@ import static io.murmuration.bootstrap.LocalNodes.add;
 import static io.murmuration.bootstrap.LocalNodes.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import io.murmuration.Group;
+import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.EventLoop;
@@ -45,6 +49,8 @@ final class ArteryTest {
     @BeforeEach
     void create(@TempDir Path folder) {
         nodes = new LocalNodes(folder);
+        SENT_ON_LOOP.set(0);
+        RECEIVED_ON_LOOP.set(0);
     }
 
     @AfterEach
@@ -69,6 +75,21 @@ final class ArteryTest {
 
         assertThat(add(bank)).isEqualTo(101);
         assertThat(add(start(both, nodes.counter("fresh")))).isEqualTo(1);
+    }
+
+    @Test
+    void anApplicationsOwnSystemCanRunArteryOnTheEventLoops() {
+        Config config = ConfigFactory.parseResources("loops-system.conf")
+                .withValue(
+                        "pekko.remote.artery.advanced.instruments",
+                        ConfigValueFactory.fromIterable(List.of(Threads.class.getName())));
+        Replica<Long> bank = Murmuration.get(nodes.startPlain("n1", config)).start(nodes.counter("bank"));
+        Murmuration.get(nodes.startPlain("n2", config)).start(nodes.counter("bank"));
+
+        IntStream.range(0, 100).forEach(i -> add(bank));
+
+        assertThat(SENT_ON_LOOP).hasValueGreaterThan(100);
+        assertThat(RECEIVED_ON_LOOP).hasValueGreaterThan(100);
     }
 
     @Test
