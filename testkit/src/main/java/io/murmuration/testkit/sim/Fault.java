@@ -92,5 +92,9 @@ public enum Fault {
     /** The memory that the groups of a node share is scarce, so their logs are compacted early. */
     SCARCE_MEMORY,
     /** Not a fault: nodes compare the members' states, as {@code Replica.verify} does. */
-    VERIFY
+    VERIFY,
+    /** After the main run: a backup is restored into a new group, while members of the old one may keep running. */
+    RESTORE_BACKUP,
+    /** After the main run: the group is recovered from one survivor, and its old members may return. */
+    LOST_MAJORITY
 }

@@ -47,6 +47,8 @@ final class Mutants {
         all.addAll(RetryMutants.retries());
         all.addAll(RetryMutants.merging());
         all.addAll(VerifyMutants.comparing());
+        all.addAll(SuccessorMutants.restores());
+        all.addAll(SuccessorMutants.recoveries());
         return all;
     }
 }

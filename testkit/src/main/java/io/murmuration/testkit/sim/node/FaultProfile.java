@@ -31,6 +31,9 @@ public final class FaultProfile {
             Fault.WIPED_FOUNDER,
             Fault.DELETE_GROUP);
 
+    /** The incidents that start a new group. They take the runs that have none of the others. */
+    private static final List<Fault> SUCCESSIONS = List.of(Fault.RESTORE_BACKUP, Fault.LOST_MAJORITY);
+
     /** If at most this many kinds of fault are allowed, most runs enable most of them. */
     private static final int FEW = 5;
 
@@ -190,11 +193,14 @@ public final class FaultProfile {
             return;
         }
         List<Fault> incidents = INCIDENTS.stream().filter(allowed::contains).toList();
-        if (allowed.contains(Fault.LATEST_LEVEL) || !incidents.isEmpty()) {
+        List<Fault> successions = SUCCESSIONS.stream().filter(allowed::contains).toList();
+        if (allowed.contains(Fault.LATEST_LEVEL) || !incidents.isEmpty() || !successions.isEmpty()) {
             faults.add(Fault.LATEST_LEVEL);
         }
-        if (oneGroup && !incidents.isEmpty() && (few || random.chance(NAMED))) {
+        if (oneGroup && !incidents.isEmpty() && ((few && successions.isEmpty()) || random.chance(NAMED))) {
             faults.add(random.pick(incidents));
+        } else if (oneGroup && !successions.isEmpty()) {
+            faults.add(random.pick(successions));
         }
     }
 

@@ -52,8 +52,9 @@ public enum Invariant {
     ENCODING("Every command, reply and state is unchanged after encoding and decoding."),
     STILL_STATE("Nothing is folded into a mutable state while its snapshot is being encoded."),
     COMMIT_SURVIVES("A replica never drops an entry stored as committed, or serves a read from before it."),
-    NO_FALSE_ALARM("A replica halts only if histories have forked, or its group was bootstrapped by mistake."),
-    INCIDENT_FOUND("A fork halts every member, a duplicate group halts, and a deleted group is erased everywhere."),
+    NO_FALSE_ALARM("A replica halts only after a fork, or if its group was bootstrapped by mistake or superseded."),
+    INCIDENT_FOUND("A forked, duplicate or superseded group halts, a deleted one is erased, and the remedy works."),
+    SUCCESSION("A restored or recovered group starts with its source's state, and above its source's indices."),
     LAW("Every state satisfies the predicates passed to always()."),
     LIVENESS("After the faults end, a leader is elected, every call completes, and all replicas converge (§5.6).");
 

@@ -36,7 +36,7 @@ public final class SimCodec implements Codec {
     private static final int MARKED_ONE_IN = 4;
 
     private final List<Object> values = new ArrayList<>();
-    private final List<Snapshot> snapshots = new ArrayList<>();
+    private final List<Record> snapshots = new ArrayList<>();
     private final Map<Object, Encoded> replies = new HashMap<>();
     private final Map<String, String> manifests = new HashMap<>();
     private final @Nullable Codec production;
@@ -139,8 +139,8 @@ public final class SimCodec implements Codec {
         return new Encoded(0, manifest, number);
     }
 
-    /** Encodes a snapshot as its index in a table, padded so that it can span several chunks. */
-    Blocks encode(Snapshot snapshot) {
+    /** Encodes a {@link Snapshot} or a SuccessorSnapshot as its index in a table, padded to span several chunks. */
+    public Blocks encodeSnapshot(Record snapshot) {
         int number = snapshots.size();
         snapshots.add(snapshot);
         byte[] bytes = new byte[Integer.BYTES + number * 131 % SNAPSHOT_BYTES_MAX];
@@ -154,7 +154,7 @@ public final class SimCodec implements Codec {
         return blocks.build();
     }
 
-    Snapshot snapshot(Blocks blocks) {
+    Record snapshot(Blocks blocks) {
         return snapshots.get(ByteBuffer.wrap(blocks.joined()).getInt());
     }
 

@@ -85,7 +85,7 @@ public final class SimRandom implements RandomGenerator {
         return list.get(nextInt(list.size()));
     }
 
-    UUID uuid() {
+    public UUID uuid() {
         return new UUID(nextLong(), nextLong());
     }
 

@@ -51,7 +51,7 @@ final class SimReplica extends SimActor implements GroupDriver.Host {
     SimReplica(SimNode node, Recovered journal, SimRandom random) {
         super(node, ActorKind.GROUP);
         this.random = random;
-        this.tombstone = journal.metadata().erased();
+        this.tombstone = journal.group() == null ? journal.metadata().erased() : null;
         SimNode.Startup startup = node.startup();
         UUID fresh = journal.incarnation() == null ? random.uuid() : UNUSED;
         this.founding = new Founding(
@@ -144,7 +144,9 @@ final class SimReplica extends SimActor implements GroupDriver.Host {
 
     private void startFromDisk() {
         Map.Entry<Long, Blocks> stored = node.disk().snapshots().lastEntry();
-        Snapshot snapshot = stored == null ? null : node.group().codec().snapshot(stored.getValue());
+        SimSnapshotReader reader = new SimSnapshotReader(
+                node, Objects.requireNonNull(groupId()), driver.journal().founded());
+        Snapshot snapshot = stored == null ? null : reader.read(stored.getValue());
         point = snapshot == null
                 ? StartingPoint.of(driver.journal(), EntryId.NONE, Members.NONE)
                 : StartingPoint.of(driver.journal(), snapshot.last(), snapshot.members());

@@ -75,7 +75,8 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         Held held = newest == null ? null : held(replica, newest);
         SnapshotSettings settings = new SnapshotSettings(
                 environment.limits().chunkBytes(), group.electionTimeout(), NodeLimits.SNAPSHOT_BYTES_MAX);
-        this.snapshots = new SimSnapshots(node, replica, new Snapshots(replica.self(), settings, held));
+        this.snapshots =
+                new SimSnapshots(node, replica, new Snapshots(replica.self(), settings, held), journal.founded());
         this.election = new Election(
                 replica.self(), environment.election(node, group.electionTimeout()), journal.ballot(), random);
         this.electionDriver = new ElectionDriver(

@@ -5,6 +5,7 @@ import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.driver.SnapshotsDriver;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
+import io.murmuration.core.model.Members;
 import io.murmuration.core.snapshot.Effect;
 import io.murmuration.core.snapshot.Snapshots;
 import java.util.UUID;
@@ -14,12 +15,14 @@ import java.util.function.Supplier;
 final class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
     private final UUID group;
     private final SimCodec codec;
+    private final SimSnapshotReader reader;
     private final SnapshotsDriver driver;
 
-    SimSnapshots(SimNode node, ReplicaId replica, Snapshots core) {
+    SimSnapshots(SimNode node, ReplicaId replica, Snapshots core, Members founded) {
         super(node, ActorKind.SNAPSHOTS);
         this.group = replica.id();
         this.codec = node.group().codec();
+        this.reader = new SimSnapshotReader(node, group, founded);
         this.driver = new SnapshotsDriver(replica, core, this, this);
     }
 
@@ -65,7 +68,7 @@ final class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
     private Message encoded(Effect.Encode request, Image<?> image) {
         return new Message.Encoded(
                 request,
-                codec.encode(image.verified(group, codec, NodeLimits.SNAPSHOT_BYTES_MAX)
+                codec.encodeSnapshot(image.verified(group, codec, NodeLimits.SNAPSHOT_BYTES_MAX)
                         .encoded()));
     }
 
@@ -80,7 +83,7 @@ final class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
 
     @Override
     public void decode(Effect.Decode effect) {
-        inBackground("has decoded a snapshot", () -> new Message.Decoded(codec.snapshot(effect.bytes())));
+        inBackground("has decoded a snapshot", () -> new Message.Decoded(reader.read(effect.bytes())));
     }
 
     @Override
