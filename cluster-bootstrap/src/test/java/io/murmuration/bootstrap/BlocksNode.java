@@ -51,6 +51,9 @@ final class BlocksNode {
             case "sum" -> blocks.readLocal(Blocks::blocks).thenApplyAsync(read -> sum(read.value()));
             case "leader" -> blocks.status().thenApply(status -> String.valueOf(status.leader()));
             case "status" -> blocks.status().thenApply(Object::toString);
+            case "verify" ->
+                blocks.verify(TallyNodes.LONG)
+                        .thenApply(result -> result.hashes().keySet() + " " + result.unanswered());
             case "snapshot" -> done(blocks::requestSnapshot);
             case "reseed" -> done(blocks::reseed);
             case "flood" -> done(() -> flood.begin(Integer.parseInt(words[1]), Integer.parseInt(words[2])));

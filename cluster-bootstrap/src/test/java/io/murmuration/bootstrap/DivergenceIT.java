@@ -41,6 +41,11 @@ final class DivergenceIT {
                     .isEqualTo("drawn");
 
             stopsItself(odd);
+            for (JvmNode asker : nodes.all()) {
+                assertThat(TallyNodes.answer(asker, "verify"))
+                        .startsWith("[n1, n3] {n2=")
+                        .contains("has diverged from the majority");
+            }
             assertThat(TallyNodes.answer(nodes.get(3), "add beside")).isEqualTo("done 1");
             assertThat(TallyNodes.answer(odd, "add through-it"))
                     .as("a command needs no replica here")

@@ -20,7 +20,10 @@ final class VerifyMutants {
                         .inWorldsWith("VERIFY", "DELAY")
                         .caughtBy("SAME_HASH"),
                 Mutant.of("hash of an earlier attempt accepted", "verify", "hashes of different indices are compared")
-                        .patch(COLLECTOR, "if (report.attempt() != attempt || ", "if (")
+                        .patch(
+                                COLLECTOR,
+                                "report.attempt() != attempt",
+                                "(report.attempt() != attempt && report.stage() != Stage.HASHED)")
                         .inWorldsWith("VERIFY", "DELAY", "DOUBLE")
                         .caughtBy("SAME_HASH"),
                 Mutant.of("passed index never replaced", "verify", "a comparison under load does not complete")
