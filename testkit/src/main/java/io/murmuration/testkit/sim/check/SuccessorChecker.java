@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SuccessorChecker implements SimObserver {
     private final Set<UUID> predecessors = new HashSet<>();
+    private final Map<String, UUID> groups = new HashMap<>();
     private final Set<Long> termsWon = new HashSet<>();
     private final Map<Long, Entry> committed = new HashMap<>();
 
@@ -70,11 +71,26 @@ public final class SuccessorChecker implements SimObserver {
 
     /** Whether the node belongs to the new group that has elected a leader. */
     public boolean inSuccessor(SimNode node) {
-        return successor != null && successor.equals(node.groupId());
+        return isSuccessor(node.groupId());
+    }
+
+    public boolean isSuccessor(@Nullable UUID group) {
+        return group != null && group.equals(successor);
     }
 
     public boolean inPredecessor(SimNode node) {
-        return predecessors.contains(node.groupId());
+        return predecessors.contains(groupOf(node));
+    }
+
+    /** The group on the node's disk, even while its replica restarts; null if there is none. */
+    public @Nullable UUID groupOf(SimNode node) {
+        UUID running = node.groupId();
+        return running != null ? running : groups.get(node.name());
+    }
+
+    @Override
+    public void wiped(SimNode node) {
+        groups.remove(node.name());
     }
 
     /** Requires that the node has applied everything that the successor has ever committed. */
@@ -132,6 +148,7 @@ public final class SuccessorChecker implements SimObserver {
 
     @Override
     public void stepped(SimNode node) {
+        groups.compute(node.name(), (name, known) -> groupOf(node));
         ReplicatedLog log = node.log();
         Machine<?> machine = node.machine();
         if (log == null || machine == null || point == null || inPredecessor(node)) {

@@ -78,7 +78,10 @@ final class LostMajorityIncident extends SuccessorIncident {
         settle();
         awaitLeader();
         await(() -> others.stream().noneMatch(this::runsPredecessor), "a member of the old group still runs");
-        emptied.stream().filter(node -> node.groupId() == null).findFirst().ifPresent(this::awaitService);
+        emptied.stream()
+                .filter(node -> checker.groupOf(node) == null)
+                .findFirst()
+                .ifPresent(this::awaitService);
         grow();
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** The steps that a restore and a recovery share. Both end with a new group that has all of the old voters' names. */
 abstract class SuccessorIncident extends OperatorIncident {
@@ -43,6 +44,7 @@ abstract class SuccessorIncident extends OperatorIncident {
         long index = snapshot.start().last().index();
         NavigableMap<Long, Blocks> snapshots = new TreeMap<>();
         snapshots.put(index, node.group().codec().encodeSnapshot(snapshot));
+        checker.wiped(node);
         node.disk().restore(new SimDisk.Copy(records, 0, snapshots, index));
     }
 
@@ -78,7 +80,8 @@ abstract class SuccessorIncident extends OperatorIncident {
         Order order = members().named(node.name()).isPresent()
                 ? new Order.ReplaceMember(node.name())
                 : new Order.AddMembers(List.of(node.name()));
-        if (node.groupId() != null && !isManaged(node)) {
+        UUID own = checker.groupOf(node);
+        if (own != null && !checker.isSuccessor(own)) {
             empty(node);
         }
         if (random.nextBoolean()) {
