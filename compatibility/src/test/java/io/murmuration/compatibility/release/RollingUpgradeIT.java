@@ -56,10 +56,13 @@ final class RollingUpgradeIT {
                     assertThat(ask(n1, "add-sorted")).isEqualTo("done [b, c]");
                     assertThat(ask(n3, "add")).startsWith("done");
                 }
+                assertThat(n1.ask("verify").join()).matches("\\[] \\{n2=.* Upgrade it., n3=.* Upgrade it.}");
+                assertThat(n2.printed() + n3.printed()).doesNotContain("cannot read", "murmuration.verify");
                 restart(n2, null);
                 restart(n3, null, HOLD);
                 nodes.forEach(this::awaitSnapshotOf);
                 assertThat(status(n1)).contains("featureLevel=0");
+                assertThat(n2.ask("verify").join()).isEqualTo("[] {}");
 
                 restart(n1, release);
                 assertThat(n1.printed()).doesNotContain("cannot be used", "has no state", "cannot read", "was dropped");
@@ -79,6 +82,7 @@ final class RollingUpgradeIT {
                 n2.classPath(null).start();
                 serving.clear();
                 requireAllAcknowledgedCommands(nodes);
+                assertThat(n2.ask("verify").join()).isEqualTo("[] {}");
             });
         } finally {
             load.shutdownNow();

@@ -57,6 +57,8 @@ final class UpgradeNode {
             case "read" ->
                 replica.readIndexed(state -> state.labelsHash() + " " + state.ids(), TIMEOUT)
                         .thenApply(Indexed::value);
+            case "verify" ->
+                replica.verify(TIMEOUT).thenApply(result -> result.differing() + " " + result.unanswered());
             case "lead" -> replica.transferLeadership(words[1], TIMEOUT).thenApply(Object::toString);
             default -> replica.status().thenApply(Object::toString);
         };
