@@ -55,6 +55,10 @@ abstract class RemoteCommand implements Callable<Integer> {
             return status.path("group").asText();
         }
 
+        long term() {
+            return status.path("term").asLong();
+        }
+
         String path(String action) {
             return "groups/" + group() + "/" + action;
         }
@@ -137,7 +141,10 @@ abstract class RemoteCommand implements Callable<Integer> {
         return nodes.get(0);
     }
 
-    /** Chooses the first node whose replica is healthy, or else the first that has a replica. */
+    /**
+     * Chooses the first node whose replica is healthy, or else the first with the highest term. A node with an empty
+     * disk has term 0, and cannot tell that the group has lost its majority.
+     */
     final Target locate(List<NodeClient> nodes) {
         List<CommandException> failures = new ArrayList<>();
         Target fallback = null;
@@ -147,7 +154,7 @@ abstract class RemoteCommand implements Callable<Integer> {
                 if (target.status().path("healthy").asBoolean()) {
                     return target;
                 }
-                fallback = fallback == null ? target : fallback;
+                fallback = fallback == null || target.term() > fallback.term() ? target : fallback;
             } catch (CommandException failure) {
                 if (failure.code().equals("unusable")) {
                     throw failure;

@@ -122,7 +122,9 @@ final class GroupActions {
 
     private static ApiException noLeader(Status status) {
         return ApiException.noLeader("Nothing was done, because " + status.node() + " knows no leader of group "
-                + status.group() + ". " + Objects.requireNonNullElse(status.why(), ""));
+                + status.group() + ". " + Objects.requireNonNullElse(status.why(), "")
+                + " If a majority of the voters has lost its disks for good, run \"murmuration recover\" on a"
+                + " survivor.");
     }
 
     private <T> Operations.Work change(T nodes, BiFunction<T, Duration, CompletionStage<MembersView>> request) {
