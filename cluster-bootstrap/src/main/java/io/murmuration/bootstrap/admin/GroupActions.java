@@ -203,13 +203,16 @@ final class GroupActions {
                 });
     }
 
-    private static void requireReseedable(Status status) {
+    static void requireReseedable(Status status) {
         boolean votes = VOTING_ROLES.contains(status.role());
         if (votes && status.learners().isEmpty() && status.members().equals(List.of(status.node()))) {
             throw ApiException.declined(status.node() + " is the only member of group " + status.group()
                     + ", so there is no other state to fetch. Nothing was changed.");
         }
-        if (Set.of("forked", "duplicate", "superseded", "waiting", "founding").contains(status.role())) {
+        // Any other replica that is down would ignore the request, or may have no member to fetch a state from.
+        boolean diverged =
+                status.role().equals("stopped") && String.valueOf(status.why()).contains("has diverged");
+        if (!votes && !diverged && !status.role().equals("learner")) {
             throw ApiException.declined(
                     "A replica in the role " + status.role() + " cannot be reseeded. " + status.why());
         }

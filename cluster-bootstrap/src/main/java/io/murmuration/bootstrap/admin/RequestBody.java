@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.murmuration.Membership;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -107,10 +108,12 @@ final class RequestBody {
 
     List<String> names(String field) {
         JsonNode value = fields.path(field);
-        if (!value.isArray() || value.isEmpty() || !value.valueStream().allMatch(RequestBody::isName)) {
+        List<JsonNode> elements = new ArrayList<>();
+        value.forEach(elements::add); // valueStream needs Jackson 2.19, and a node also starts with 2.18.
+        if (!value.isArray() || elements.isEmpty() || !elements.stream().allMatch(RequestBody::isName)) {
             throw wrong(field, "an array of one or more node names");
         }
-        return value.valueStream().map(JsonNode::textValue).toList();
+        return elements.stream().map(JsonNode::textValue).toList();
     }
 
     boolean flag(String field) {
