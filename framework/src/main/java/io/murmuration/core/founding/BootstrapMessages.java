@@ -27,8 +27,8 @@ final class BootstrapMessages {
                 ? "The group is being bootstrapped."
                 : "The group cannot be bootstrapped until every initial member has reported that it is empty;"
                         + " still missing: " + String.join(", ", missing)
-                        + ". Start them, or correct murmuration.members and murmuration.addresses, which must be the"
-                        + " same on all nodes.";
+                        + ". Start them, or correct murmuration.members and murmuration.addresses (or discovery), which"
+                        + " must be the same on all nodes.";
     }
 
     static String notAdded(String node) {
