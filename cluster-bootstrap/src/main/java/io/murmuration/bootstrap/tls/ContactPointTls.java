@@ -58,6 +58,10 @@ public final class ContactPointTls extends ServiceDiscovery {
 
     /** Returns the configuration with this class in front of Cluster Bootstrap's discovery method. */
     static Config configure(Config config) {
+        if (config.getStringList("pekko.extensions").contains(ClusterBootstrap.class.getName())) {
+            throw new IllegalArgumentException("pekko.extensions lists Cluster Bootstrap, which would open the"
+                    + " management port without TLS. Remove it there, and start it after the management server.");
+        }
         String method = config.getString(METHOD);
         if (method.equals(NAME)) {
             return config;

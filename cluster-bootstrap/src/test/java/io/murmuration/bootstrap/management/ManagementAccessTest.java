@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
@@ -23,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.http.javadsl.server.Directives;
@@ -31,6 +35,7 @@ import org.apache.pekko.management.javadsl.ManagementRouteProvider;
 import org.apache.pekko.management.javadsl.ManagementRouteProviderSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** The access rules of a real node's management port. */
 public final class ManagementAccessTest {
@@ -88,6 +93,26 @@ public final class ManagementAccessTest {
     }
 
     @Test
+    @SuppressWarnings("try") // The node is used through its port.
+    void neverLogsTheTokenOfAMalformedHeader() throws Exception {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.addAppender(log);
+        try (MurmurationNode node = start(List.of(), WITH_TOKEN)) {
+            assertRefused(get(plain, "/write", "Bearer " + TOKEN + " # comment"), 401, "admin token");
+            // Pekko logs asynchronously but in order, so wait for a later malformed header.
+            plain.send(request("/alive").header("Accept", "marker").build(), HttpResponse.BodyHandlers.discarding());
+
+            await().until(() -> log.list.toString().contains("marker"));
+            assertThat(log.list.toString()).doesNotContain(TOKEN);
+        } finally {
+            root.detachAppender(log);
+        }
+    }
+
+    @Test
     void refusesToStartWithATokenThatNoHeaderCanCarry() {
         assertThatThrownBy(() -> start(List.of(), "-Dmurmuration.admin.token=two words"))
                 .isInstanceOf(NodeStartException.class)
@@ -137,7 +162,7 @@ public final class ManagementAccessTest {
 
             // An open connection loses its access too.
             HttpClient expiring = client(authority
-                    .issue(directory, "expiring", "EC", Instant.now().plusSeconds(6))
+                    .issue(directory, "expiring", "EC", Instant.now().plusSeconds(8))
                     .sslContext());
             assertThat(get(expiring, "/write").body()).isEqualTo("written");
             await().atMost(Duration.ofSeconds(30))

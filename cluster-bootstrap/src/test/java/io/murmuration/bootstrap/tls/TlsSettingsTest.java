@@ -3,20 +3,29 @@ package io.murmuration.bootstrap.tls;
 import static io.murmuration.bootstrap.tls.TestAuthority.tomorrow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.Murmuration;
 import io.murmuration.bootstrap.tls.TestAuthority.Identity;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class TlsSettingsTest {
     private static final String TRANSPORT = "pekko.remote.artery.transport";
@@ -41,12 +50,41 @@ final class TlsSettingsTest {
         assertThat(TlsSettings.configure(config(node)).getString(TRANSPORT)).isEqualTo("tls-tcp");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"RSA", "EC"})
+    void readsKeysInTheTraditionalFormatsAmongOtherText(String algorithm) throws IOException {
+        Identity identity = authority.issue(directory, "n2", algorithm, tomorrow());
+        Credentials pkcs8 = Credentials.read(identity.certificate(), identity.key(), identity.ca());
+        StringWriter text = new StringWriter().append("Bag Attributes\n");
+        try (JcaPEMWriter pem = new JcaPEMWriter(text)) {
+            pem.writeObject(pkcs8.certificate());
+            pem.writeObject(pkcs8.key());
+        }
+        Path both = Files.writeString(directory.resolve("both.pem"), text.toString());
+
+        assertThat(both).content().contains("BEGIN " + algorithm + " PRIVATE KEY");
+        assertThat(Credentials.read(both, both, identity.ca()).chain()).isEqualTo(pkcs8.chain());
+    }
+
+    @Test
+    void anActorSystemThatIgnoresTheSettingsGetsNoGroups() {
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "plain", config(node));
+        try {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> Murmuration.get(system))
+                    .withMessageContaining("TlsSettings.configure");
+        } finally {
+            system.terminate();
+        }
+    }
+
     @Test
     void refusesSettingsThatWouldLeaveTheNodeInPlaintext() {
         refused(config(node).withoutPath("murmuration.tls.key"), "Also set murmuration.tls.key (--tls-key),");
         refused(with("murmuration.tls { certificate = \"\", ca = \" \" }"), "--tls-certificate", "--tls-ca");
         refused(ConfigFactory.parseString("murmuration.tls.enabled = on"), "tls.enabled is not a known setting");
         refused(with(TRANSPORT + " = aeron-udp"), "aeron-udp, which has no TLS");
+        refused(with("pekko.extensions = [" + ClusterBootstrap.class.getName() + "]"), "port without TLS");
         refused(with("murmuration.tls.reload-interval = 0"), "at least 100 ms");
     }
 
