@@ -61,6 +61,7 @@ final class Output {
 
     /** Prints a line to standard error at once. */
     void progress(String text) {
+        spec.commandLine().getOut().flush();
         spec.commandLine().getErr().println(printable(text));
         spec.commandLine().getErr().flush();
     }
