@@ -77,7 +77,9 @@ public final class ValueHasher {
     public static byte[] hash(Object value, JavaType declared, HashedParts parts, BooleanSupplier cancelled) {
         ValueHasher hasher = new ValueHasher(parts, cancelled);
         Digest out = new Digest();
-        hasher.value(value, declared, out);
+        // A state with its own serializer has no declared type, but that serializer restores its class.
+        boolean subclass = declared.isJavaLangObject() && ContainerComparison.extendsJdkContainer(value.getClass());
+        hasher.value(value, subclass ? TypeFactory.defaultInstance().constructType(value.getClass()) : declared, out);
         long[] sum = new long[Digest.BYTES / Long.BYTES];
         while (!hasher.identifiedLeft.isEmpty()) {
             hasher.addTo(sum, hasher.identifiedLeft.remove());
@@ -175,7 +177,8 @@ public final class ValueHasher {
     }
 
     private static boolean isOrdered(Object container, int size, JavaType declared) {
-        if (size < 2) {
+        // A snapshot restores a list in place of a view of a hash collection.
+        if (size < 2 || declared.hasRawClass(Collection.class) || declared.hasRawClass(Iterable.class)) {
             return false;
         }
         Class<?> hashed = container instanceof Map ? HashMap.class : container instanceof Set ? HashSet.class : null;

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -145,6 +146,13 @@ class StateHashingTest {
         final Random random = new Random(1);
     }
 
+    @SuppressWarnings("serial")
+    static final class Store extends LinkedHashMap<String, Long> {
+        long nextId;
+    }
+
+    record Viewed(Collection<String> names) {}
+
     public static final class OwnSerializer extends JSerializer {
         @Override
         public int identifier() {
@@ -169,11 +177,11 @@ class StateHashingTest {
 
     @BeforeAll
     static void start() {
-        system = CodecUserTest.system(
-                """
+        system = CodecUserTest.system("""
                 pekko.actor.serializers.own = "%s"
-                pekko.actor.serialization-bindings { "%s" = own, "%s" = own }
-                """.formatted(OwnSerializer.class.getName(), Bound.class.getName(), Dice.class.getName()));
+                pekko.actor.serialization-bindings { "%s" = own, "%s" = own, "%s" = own }
+                """.formatted(
+                OwnSerializer.class.getName(), Bound.class.getName(), Dice.class.getName(), Store.class.getName()));
     }
 
     @AfterAll
@@ -380,5 +388,20 @@ class StateHashingTest {
 
         assertThatThrownBy(() -> codecOf(state).hashState(state, () -> polls.incrementAndGet() > 3))
                 .isInstanceOf(CancellationException.class);
+    }
+
+    @Test
+    void countsTheFieldsAndOrderOfABoundSubclassOfAJdkMap() {
+        Store advanced = filled(new Store(), "a", "b");
+        advanced.nextId = 1;
+
+        assertDistinct(filled(new Store(), "a", "b"), filled(new Store(), "b", "a"), advanced);
+    }
+
+    @Test
+    void hashesAViewOfAHashCollectionLikeTheListThatASnapshotRestores() {
+        assertSame(
+                new Viewed(List.of("a", "b", "c")),
+                new Viewed(Collections.unmodifiableCollection(new HashSet<>(List.of("a", "b", "c")))));
     }
 }
