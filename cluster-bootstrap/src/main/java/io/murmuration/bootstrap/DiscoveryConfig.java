@@ -32,6 +32,9 @@ final class DiscoveryConfig {
     /** A method under {@code pekko.discovery}, or {@link #STATIC}. */
     private final String method;
 
+    /** Whether only Pekko's keys select the method, as in a service that used to start Cluster Bootstrap itself. */
+    private final boolean followsPekko;
+
     /**
      * Selects the method.
      *
@@ -42,7 +45,8 @@ final class DiscoveryConfig {
         this.all = all;
         String chosen = all.getString(METHOD);
         boolean auto = chosen.equals(AUTO) || chosen.isEmpty();
-        if (auto && all.getStringList(CONTACT_POINTS).isEmpty()) {
+        this.followsPekko = auto && all.getStringList(CONTACT_POINTS).isEmpty();
+        if (followsPekko) {
             this.method = selectedInPekko(all);
             if (method.equals(STATIC) && !all.getString(SERVICE).isEmpty()) {
                 throw new IllegalArgumentException(SERVICE + " is \"" + all.getString(SERVICE)
@@ -107,12 +111,16 @@ final class DiscoveryConfig {
             return ConfigFactory.parseMap(keys, ORIGIN);
         }
         keys.put(BOOTSTRAP + "join-decider.class", RetryingJoinDecider.class.getName());
-        keys.put(BOOTSTRAP + "new-cluster-enabled", all.getBoolean("murmuration.bootstrap.storage"));
-        // Any majority may form the cluster, and two majorities overlap.
-        keys.put(
-                LOOKUP + "required-contact-point-nr",
-                all.getStringList("murmuration.members").size() / 2 + 1);
-        keys.put(LOOKUP + "contact-with-all-contact-points", false);
+        // An application that configures Pekko itself may rely on Pekko's rules for forming a cluster.
+        if (!followsPekko) {
+            keys.put(BOOTSTRAP + "new-cluster-enabled", all.getBoolean("murmuration.bootstrap.storage"));
+            // Any majority may form the cluster, and two majorities overlap.
+            keys.put(
+                    LOOKUP + "required-contact-point-nr",
+                    all.getStringList("murmuration.members").size() / 2 + 1);
+            keys.put(LOOKUP + "contact-with-all-contact-points", false);
+            useArteryHost(keys, "bind.hostname", "bind-hostname");
+        }
         // Configured contact points on one host are different nodes, not different ports of one node.
         keys.put(BOOTSTRAP + "contact-point.filter-on-fallback-port", !method.equals(CONFIG));
         // With the default, a contact point that was down for a while is not probed again for up to 2 minutes.
@@ -121,14 +129,15 @@ final class DiscoveryConfig {
             // Pods have DNS names only if the cluster's DNS server is configured for that.
             keys.put("pekko.discovery.kubernetes-api.use-raw-ip", true);
         }
-        Map.of("canonical.hostname", "hostname", "bind.hostname", "bind-hostname")
-                .forEach((artery, management) -> {
-                    String host = all.getString("pekko.remote.artery." + artery);
-                    if (!host.isEmpty() && !host.startsWith("<")) {
-                        keys.put("pekko.management.http." + management, host);
-                    }
-                });
+        useArteryHost(keys, "canonical.hostname", "hostname");
         return ConfigFactory.parseMap(keys, ORIGIN);
+    }
+
+    private void useArteryHost(Map<String, Object> keys, String artery, String management) {
+        String host = all.getString("pekko.remote.artery." + artery);
+        if (!host.isEmpty() && !host.startsWith("<")) {
+            keys.put("pekko.management.http." + management, host);
+        }
     }
 
     /**

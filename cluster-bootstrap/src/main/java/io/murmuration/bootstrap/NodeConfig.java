@@ -133,7 +133,13 @@ public final class NodeConfig {
      */
     static List<String> unknownKeys(Config all) {
         Config known = ConfigFactory.defaultReferenceUnresolved().resolve(); // without system properties
-        return Stream.of("murmuration", "murmuration.links", "murmuration.bootstrap", "murmuration.bootstrap.discovery")
+        return Stream.of(
+                        "murmuration",
+                        "murmuration.links",
+                        "murmuration.metrics",
+                        "murmuration.admin",
+                        "murmuration.bootstrap",
+                        "murmuration.bootstrap.discovery")
                 .flatMap(path -> all.getObject(path).keySet().stream()
                         .filter(key -> !known.getObject(path).containsKey(key))
                         .map(key -> path + "." + key))

@@ -184,7 +184,7 @@ final class NodeLocator extends AbstractActorWithTimers {
                             .map(CompletableFuture::join)
                             .filter(problem -> !problem.isEmpty())
                             .toList();
-                    return new Finished(probes.size() - problems.size() > 1 ? List.of() : problems);
+                    return new Finished(probes.size() > problems.size() ? List.of() : problems);
                 });
     }
 
@@ -210,7 +210,7 @@ final class NodeLocator extends AbstractActorWithTimers {
                 + "/" + settings.getManagementBasePath().map(base -> base + "/").orElse("") + IdentityRoute.PATH;
     }
 
-    /** Reports a node as soon as it answers. Returns why the probe failed, or an empty string. */
+    /** Reports a node as soon as it answers. Returns why the probe found no other node, or an empty string. */
     private CompletionStage<String> probe(String uri) {
         Duration timeout = settings.getContactPointProbingFailureTimeout();
         CompletionStage<Found> answer = CompletableFuture.completedStage(uri)
@@ -221,9 +221,10 @@ final class NodeLocator extends AbstractActorWithTimers {
             if (failure != null) {
                 return uri + ": " + describe(failure);
             }
-            if (!found.node().equals(node)) {
-                self.tell(found, self);
+            if (found.node().equals(node)) {
+                return uri + ": this node itself";
             }
+            self.tell(found, self);
             return "";
         });
     }

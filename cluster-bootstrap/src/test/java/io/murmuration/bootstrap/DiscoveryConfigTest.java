@@ -66,15 +66,28 @@ final class DiscoveryConfigTest {
 
     @Test
     void letsAMajorityOfTheMembersFormTheClusterButNeverAClient() {
+        String listed = "--contact-points n1.test";
         String required = LOOKUP + "required-contact-point-nr";
 
-        assertThat(load(GENERAL).getInt(required)).isEqualTo(2);
-        assertThat(load(GENERAL + " --members n1").getInt(required)).isEqualTo(1);
-        assertThat(load(GENERAL + " --members n1,n2,n3,n4").getInt(required)).isEqualTo(3);
-        assertThat(load(GENERAL + " -D" + required + "=3").getInt(required)).isEqualTo(3);
-        assertThat(load(GENERAL).getBoolean(BOOTSTRAP + "new-cluster-enabled")).isTrue();
-        assertThat(load(GENERAL + " -Dmurmuration.bootstrap.storage=off").getBoolean(BOOTSTRAP + "new-cluster-enabled"))
+        assertThat(load(listed).getInt(required)).isEqualTo(2);
+        assertThat(load(listed + " --members n1").getInt(required)).isEqualTo(1);
+        assertThat(load(listed + " --members n1,n2,n3,n4").getInt(required)).isEqualTo(3);
+        assertThat(load(listed + " -D" + required + "=3").getInt(required)).isEqualTo(3);
+        assertThat(load(listed).getBoolean(BOOTSTRAP + "new-cluster-enabled")).isTrue();
+        assertThat(load(listed + " -Dmurmuration.bootstrap.storage=off").getBoolean(BOOTSTRAP + "new-cluster-enabled"))
                 .isFalse();
+    }
+
+    @Test
+    void keepsPekkosRulesForAServiceThatConfiguresClusterBootstrapItself() {
+        Config config = load(FOR_BOOTSTRAP
+                + " --members n1 -Dmurmuration.bootstrap.storage=off -Dpekko.remote.artery.bind.hostname=0.0.0.0");
+
+        assertThat(config.getInt(LOOKUP + "required-contact-point-nr")).isEqualTo(2);
+        assertThat(config.getBoolean(LOOKUP + "contact-with-all-contact-points"))
+                .isTrue();
+        assertThat(config.getBoolean(BOOTSTRAP + "new-cluster-enabled")).isTrue();
+        assertThat(config.getString("pekko.management.http.bind-hostname")).isEmpty();
     }
 
     @Test
