@@ -151,7 +151,8 @@ final class NodeActor {
                 LivenessActor.create(listensOnTcp() ? addresses::whereIs : name -> Optional.empty(), timeout),
                 LivenessActor.NAME,
                 DispatcherSelector.sameAsParent());
-        if (listensOnTcp()) {
+        if (listensOnTcp()
+                && ArteryWatchdog.isEnabled(context.getSystem().settings().config())) {
             Adapter.actorOf(context, ArteryWatchdog.props(links), ArteryWatchdog.NAME);
         }
         adaptToRefCompression();

@@ -1,5 +1,6 @@
 package io.murmuration.actor.transport;
 
+import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -41,6 +42,12 @@ public final class ArteryWatchdog extends AbstractActorWithTimers {
 
     private ArteryWatchdog(Links links) {
         this.links = links;
+    }
+
+    /** In untrusted mode Pekko drops the probes, so healthy connections would look hung. */
+    public static boolean isEnabled(Config config) {
+        return config.getBoolean("murmuration.reset-silent-connections")
+                && !config.getBoolean("pekko.remote.artery.untrusted-mode");
     }
 
     /**
