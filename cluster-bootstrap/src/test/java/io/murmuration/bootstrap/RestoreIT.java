@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.Backup;
 import io.murmuration.DeclinedException;
+import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Status;
@@ -145,6 +146,21 @@ class RestoreIT {
         restore(file, "n1", "n1,n2").succeeded();
         nodes.wipe("n1/snapshots");
         assertThat(read(start("n1"))).isEqualTo(saved);
+    }
+
+    @Test
+    void discardsARestoredBackupOnlyWhenForced() throws IOException {
+        Replica<Tokens> original = start("n1", "--members", "n1");
+        issue(original);
+        restore(Tokens.backUp(original, nodes, "backup"), "n2", "n2").succeeded();
+        nodes.stop("n1");
+
+        Murmuration node = nodes.boot("n2", "--members", "n2");
+        assertThat(failure(node.removeReplica(GROUP))).hasMessageContaining("holds a restored backup");
+        result(node.forceRemoveReplica(GROUP));
+
+        assertThat(nodes.directory("n2/snapshots")).isEmptyDirectory();
+        assertThat(read(node.start(Tokens.group())).issued()).isZero();
     }
 
     @Test

@@ -89,6 +89,7 @@ public final class ReplicaEraser {
         private StoreRecord.@Nullable Erased tombstone;
         private long tombstoneAt;
         private long deleteUpTo;
+        private boolean holdsBackup;
 
         @Override
         public String persistenceId() {
@@ -145,8 +146,11 @@ public final class ReplicaEraser {
                 incarnation = prepared.incarnation();
             } else if (record instanceof StoreRecord.Founded founded) {
                 id = founded.group();
+            } else if (record instanceof StoreRecord.Restored) {
+                holdsBackup = true;
             } else if (record instanceof StoreRecord.Erased erased) {
                 id = null;
+                holdsBackup = false;
                 tombstone = erased;
                 tombstoneAt = lastSequenceNr();
             }
@@ -159,7 +163,12 @@ public final class ReplicaEraser {
 
         private void erase() {
             if (id == null || incarnation == null) {
-                if (tombstone == null) {
+                if (holdsBackup && reason.force()) {
+                    delete(lastSequenceNr());
+                } else if (holdsBackup) {
+                    end(new IllegalStateException(settings.node() + " holds a restored backup of group " + group
+                            + ", which has not started yet. Force the removal to discard it."));
+                } else if (tombstone == null) {
                     end(null);
                 } else {
                     delete(tombstoneAt - 1);
