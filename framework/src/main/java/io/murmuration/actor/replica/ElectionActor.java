@@ -10,6 +10,7 @@ import io.murmuration.core.election.ElectionSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.Behavior;
@@ -38,18 +39,26 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
     }
 
     public static Behavior<ElectionMessage> create(ReplicaContext context) {
-        return create(context, System::nanoTime, new SplittableRandom());
+        return Behaviors.setup(actor -> {
+            PrioritySuspension suspension = PrioritySuspension.of(actor.getSystem());
+            return create(context, System::nanoTime, new SplittableRandom(), () -> suspension.covers(context.group()));
+        });
     }
 
-    static Behavior<ElectionMessage> create(ReplicaContext context, LongSupplier clock, RandomGenerator random) {
+    static Behavior<ElectionMessage> create(
+            ReplicaContext context, LongSupplier clock, RandomGenerator random, BooleanSupplier drained) {
         return Behaviors.receive((actor, message) -> message instanceof ReplicaRefs refs
                 ? Behaviors.withTimers(timers ->
-                        new ElectionActor(context.routes(), actor, timers).start(context, refs, clock, random))
+                        new ElectionActor(context.routes(), actor, timers).start(context, refs, clock, random, drained))
                 : Behaviors.same());
     }
 
     private Behavior<ElectionMessage> start(
-            ReplicaContext context, ReplicaRefs refs, LongSupplier clock, RandomGenerator random) {
+            ReplicaContext context,
+            ReplicaRefs refs,
+            LongSupplier clock,
+            RandomGenerator random,
+            BooleanSupplier drained) {
         GroupSettings group = context.settings();
         ElectionSettings settings = new ElectionSettings(
                 group.electionTimeout(), group.priority(), group.leaseDriftPercent(), routes.watchesNodes());
@@ -63,12 +72,11 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
                 delay -> timers.startSingleTimer(new ElectionMessage.Wake(), delay));
         ElectionDriver driver = new ElectionDriver(context.replica(), core, group.electionTimeout(), host, this);
         driver.start();
-        PrioritySuspension suspension = PrioritySuspension.of(actor.getSystem());
         return Behaviors.receiveMessage(message -> {
             if (message instanceof ElectionMessage.AskStatus ask) {
                 ask.replyTo().tell(driver.status());
             } else if (!(message instanceof ReplicaRefs)) {
-                core.suspendPriority(suspension.covers(context.group()));
+                core.suspendPriority(drained.getAsBoolean());
                 driver.receive(message);
             }
             return Behaviors.same();
