@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Discovery among nodes in the test's JVM. */
 @Tag("extended")
 final class LocalDiscoveryIT {
+    private static final String LOOKUP = "-Dpekko.management.cluster.bootstrap.contact-point-discovery.";
+
     private final Map<String, MurmurationNode> nodes = new HashMap<>();
     private final List<PortForwarder> forwarders = new ArrayList<>();
 
@@ -77,8 +79,10 @@ final class LocalDiscoveryIT {
                 List<String> options = new ArrayList<>(dns.options());
                 options.addAll(List.of(
                         "-Dpekko.discovery.method=pekko-dns",
-                        "-Dpekko.management.cluster.bootstrap.contact-point-discovery.service-name=sum.test",
-                        "-Dpekko.management.cluster.bootstrap.contact-point-discovery.port-name=management",
+                        LOOKUP + "service-name=sum.test",
+                        LOOKUP + "port-name=management",
+                        LOOKUP + "required-contact-point-nr=1",
+                        LOOKUP + "contact-with-all-contact-points=off",
                         "-Dpekko.remote.artery.canonical.hostname=127.0.0.1",
                         "-Dpekko.remote.artery.canonical.port=0",
                         "-Dpekko.management.http.port=" + port));
