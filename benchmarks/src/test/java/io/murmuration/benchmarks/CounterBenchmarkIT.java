@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the cluster benchmark runs and reports its results. Performance is not asserted. */
-@Tag("extended")
+@Tag("slow")
 final class CounterBenchmarkIT {
     @TempDir
     private Path folder;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the outage benchmark runs and reports its results. Performance is not asserted. */
-@Tag("extended")
+@Tag("slow")
 final class OutageBenchmarkIT {
     @TempDir
     private Path folder;

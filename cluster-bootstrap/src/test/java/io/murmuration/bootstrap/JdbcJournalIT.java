@@ -105,6 +105,7 @@ final class JdbcJournalIT {
     }
 
     @Test
+    @Tag("slow")
     void losesNothingOnH2() throws Exception {
         cluster.run(() -> {
             Product h2 = new H2(cluster);

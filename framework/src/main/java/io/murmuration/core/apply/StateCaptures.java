@@ -28,7 +28,7 @@ final class StateCaptures {
     private boolean jobRuns;
 
     private static final class Capture {
-        final String asker;
+        final String requester;
         final HashWanted wanted;
         long leaseLeftNanos;
         long checkedAt;
@@ -38,8 +38,8 @@ final class StateCaptures {
         @Nullable
         Image<?> image;
 
-        Capture(String asker, HashWanted wanted) {
-            this.asker = asker;
+        Capture(String requester, HashWanted wanted) {
+            this.requester = requester;
             this.wanted = wanted;
         }
 
@@ -68,11 +68,11 @@ final class StateCaptures {
     }
 
     /** Handles a request, which may be late or repeated, and answers it. */
-    void wanted(String asker, HashWanted wanted, boolean hasState, long now, List<Effect> out) {
+    void wanted(String requester, HashWanted wanted, boolean hasState, long now, List<Effect> out) {
         Capture capture = captures.get(wanted.comparison());
         if (capture == null || wanted.attempt() > capture.wanted.attempt()) {
             captures.remove(wanted.comparison());
-            capture = new Capture(asker, wanted);
+            capture = new Capture(requester, wanted);
             if (wanted.leaseMillis() > 0 && captures.size() >= CAPTURES_MAX) {
                 capture.stage = Stage.FAILED;
                 capture.detail = "It takes part in " + CAPTURES_MAX + " other comparisons. Retry when they have ended.";
@@ -177,7 +177,7 @@ final class StateCaptures {
         HashWanted wanted = capture.wanted;
         long applied = appliedState.applied().index();
         out.add(new Effect.ReportHash(
-                capture.asker,
+                capture.requester,
                 new HashReport(wanted.comparison(), wanted.attempt(), stage, capture.detail, applied, members)));
     }
 }
