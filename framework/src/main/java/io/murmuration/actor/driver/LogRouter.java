@@ -85,7 +85,8 @@ final class LogRouter implements Port {
                         effect.index(),
                         effect.members()
                                 .bare()
-                                .withFeatureLevel(effect.members().featureLevel()));
+                                .withFeatureLevel(effect.members().featureLevel())
+                                .withPredecessors(effect.members().predecessors()));
         announce(effect.members());
         host.toElection(new ElectionMessage.MembersChanged(effect.members(), effect.index(), effect.mayStand()));
     }
