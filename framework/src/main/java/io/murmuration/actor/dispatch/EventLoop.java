@@ -103,6 +103,7 @@ public final class EventLoop implements Executor {
     private long turns;
     private boolean behind;
     private int turnsYielded;
+    private boolean userTasksOverran;
 
     // Accessed only by the thread that checks for stalls.
     private long seen;
@@ -345,10 +346,15 @@ public final class EventLoop implements Executor {
         }
 
         /**
-         * Runs user tasks if it is their turn, until an urgent task arrives. Returns false if the loop has abandoned
-         * this thread.
+         * Runs user tasks if it is their turn, until an urgent task arrives or the time of a turn is up. In that case
+         * they skip the next round, in which the heartbeats that arrived meanwhile are read, so that those are answered
+         * first. Returns false if the loop has abandoned this thread.
          */
         private boolean runUserTasks() {
+            if (userTasksOverran) {
+                userTasksOverran = false;
+                return true;
+            }
             int waiting = userTasks.size();
             if (waiting == 0 || (waiting == 1 && othersWait() && ++turnsYielded < YIELD_TURNS)) {
                 return true;
@@ -356,13 +362,15 @@ public final class EventLoop implements Executor {
             turnsYielded = 0;
             endTurn();
             int left = Math.min(waiting, USER_TASKS_PER_TURN);
+            long began = System.nanoTime();
             do {
                 UserTask userTask = userTasks.poll();
                 if (userTask != null && !run(userTask)) {
                     return false;
                 }
                 left--;
-            } while (left > 0 && first.isEmpty());
+                userTasksOverran = System.nanoTime() - began >= turnNanos;
+            } while (left > 0 && first.isEmpty() && !userTasksOverran);
             return true;
         }
 

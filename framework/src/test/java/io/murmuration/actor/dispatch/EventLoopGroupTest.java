@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
+import java.nio.channels.SelectionKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -418,6 +421,41 @@ class EventLoopGroupTest {
         assertThat(done.await(10, SECONDS)).isTrue();
         loops.shutdown();
         assertThat(order).containsExactly("flush", "next task");
+    }
+
+    @Test
+    void answersAHeartbeatBetweenTwoSlowUserTasks() throws Exception {
+        long turnNanos = 1_000_000;
+        EventLoop loop = new EventLoop(daemons, turnNanos);
+        List<String> order = new CopyOnWriteArrayList<>();
+        CountDownLatch done = new CountDownLatch(1);
+        Pipe connection = Pipe.open();
+        try (Pipe.SourceChannel in = connection.source();
+                Pipe.SinkChannel out = connection.sink()) {
+            // As with Artery, remoting reads the heartbeat, the election handles it, and remoting writes the reply.
+            Runnable election = () -> loop.executeRemoting(() -> order.add("reply"));
+            SelectionKey key = loop.register(in.configureBlocking(false), 0, ready -> {
+                ready.interestOps(0);
+                loop.executeRemoting(() -> loop.executeFirst(election));
+            });
+            out.write(ByteBuffer.allocate(1));
+            loop.execute(guest(() -> {
+                key.interestOps(SelectionKey.OP_READ);
+                long began = System.nanoTime();
+                while (System.nanoTime() - began <= turnNanos) {
+                    Thread.onSpinWait();
+                }
+            }));
+            loop.execute(guest(() -> order.add("second user task")));
+            loop.execute(guest(done::countDown));
+
+            loop.start();
+
+            assertThat(done.await(10, SECONDS)).isTrue();
+            assertThat(order).containsExactly("reply", "second user task");
+        } finally {
+            loop.end();
+        }
     }
 
     private static EventLoop.UserTask guest(Runnable task) {
