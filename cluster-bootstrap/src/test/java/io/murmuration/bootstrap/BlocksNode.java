@@ -1,18 +1,22 @@
 package io.murmuration.bootstrap;
 
+import com.sun.management.GarbageCollectorMXBean;
 import io.murmuration.Group;
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
 import io.murmuration.Replica;
 import io.murmuration.testkit.jvm.JvmChild;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** A node in a child JVM with one {@link Blocks} group. The parent sends it commands, reads and load. */
@@ -117,11 +121,23 @@ final class BlocksNode {
         return kept.size() + " " + Long.toHexString(sum.getValue());
     }
 
-    /** The size of the live heap. */
+    /**
+     * The size of the live heap, as the serial collector recorded it at the end of a full collection. The heap's
+     * current usage would include what other threads have allocated since.
+     */
     private static String heap() {
-        System.gc();
-        return String.valueOf(
-                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        GarbageCollectorMXBean full = ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
+                .filter(collector -> collector.getName().equals("MarkSweepCompact"))
+                .findFirst()
+                .orElseThrow();
+        // The JVM skips the collection while a thread is in a critical native call.
+        for (long before = full.getCollectionCount(); full.getCollectionCount() == before; ) {
+            System.gc();
+        }
+        Map<String, MemoryUsage> after = full.getLastGcInfo().getMemoryUsageAfterGc();
+        return String.valueOf(Stream.of(full.getMemoryPoolNames())
+                .mapToLong(pool -> after.get(pool).getUsed())
+                .sum());
     }
 
     private static String outcome(Long count, Throwable failure) {

@@ -53,10 +53,12 @@ final class BoundsIT {
         cluster.run(() -> {
             nodes.start();
             assertThat(TallyNodes.answer(nodes.get(1), "add first")).isEqualTo("done 1");
+            warmUp();
             JvmNode leader = nodes.leader(nodes.all());
             JvmNode hangs = nodes.others(leader).get(0);
             List<JvmNode> others = nodes.others(hangs);
             long term = TallyNodes.status(leader, "term");
+            long warm = TallyNodes.status(leader, "applied");
 
             hangs.pause();
             others.forEach(node -> TallyNodes.answer(node, FLOOD));
@@ -76,14 +78,26 @@ final class BoundsIT {
             assertThat(ends)
                     .as("done, or told when to come back")
                     .allMatch(end -> end.endsWith("other=none") && !end.contains("overloaded=0"));
-            assertThat(before).as("full load").isGreaterThan(hanging.toSeconds() * 200);
+            assertThat(before - warm).as("full load").isGreaterThan(hanging.toSeconds() * 200);
             assertThat(TallyNodes.status(leader, "term"))
                     .as("nobody stood for election")
                     .isEqualTo(term);
             TallyNodes.awaitEqual(nodes.all());
-            System.out.println("A follower hung for " + hanging.toSeconds() + " s: " + before + " entries, " + peak
-                    + "; it caught up within " + caughtUp.toMillis() + " ms; " + ends);
+            System.out.println("A follower hung for " + hanging.toSeconds() + " s: " + (before - warm) + " entries, "
+                    + peak + "; it caught up within " + caughtUp.toMillis() + " ms; " + ends);
         });
+    }
+
+    /**
+     * Floods all nodes until each has taken a snapshot. In the first second of load, a new JVM loads and interprets its
+     * code and answers heartbeats hundreds of milliseconds late. With one follower left, that can cost the leader its
+     * majority, whatever the hanging follower does.
+     */
+    private void warmUp() {
+        nodes.all().forEach(node -> TallyNodes.answer(node, FLOOD));
+        nodes.all().forEach(node -> await().atMost(LONG).until(() -> TallyNodes.status(node, "snapshot") > 0));
+        nodes.all().forEach(node -> assertThat(TallyNodes.answer(node, "ebb")).endsWith("other=none"));
+        TallyNodes.awaitEqual(nodes.all());
     }
 
     /** The peak memory use observed on a node. */

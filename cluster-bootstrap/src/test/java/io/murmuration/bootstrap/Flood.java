@@ -28,6 +28,8 @@ final class Flood {
 
     void begin(int atOnce, int bytes) {
         ended = false;
+        done.set(0);
+        overloaded.set(0);
         String padding = "x".repeat(bytes);
         for (int i = 0; i < atOnce; i++) {
             CompletableFuture<Void> end = new CompletableFuture<>();
