@@ -1,6 +1,9 @@
 package io.murmuration;
 
 import io.murmuration.machine.StateMachine;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -11,10 +14,13 @@ import java.util.regex.Pattern;
  * @param name 1 to 64 letters, digits, hyphens and underscores; it is part of the persistence id, so it cannot be
  *     changed later
  * @param machine the initial state and the folds
+ * @param handlers the effect handlers, by the type that each accepts
+ * @param delivery the timeout, backoff and concurrency of effects
  * @param <S> the type of the state
  * @since 0.1.0
  */
-public record Group<S>(String name, StateMachine<S> machine) {
+public record Group<S>(
+        String name, StateMachine<S> machine, Map<Class<?>, EffectHandler<?>> handlers, DeliverySettings delivery) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     /**
@@ -24,7 +30,19 @@ public record Group<S>(String name, StateMachine<S> machine) {
      */
     public Group {
         Objects.requireNonNull(machine);
+        Objects.requireNonNull(delivery);
         requireName(name);
+        handlers = Map.copyOf(handlers);
+    }
+
+    /**
+     * Defines a group without effect handlers.
+     *
+     * @param name the group's name
+     * @param machine its state machine
+     */
+    public Group(String name, StateMachine<S> machine) {
+        this(name, machine, Map.of(), DeliverySettings.DEFAULT);
     }
 
     static void requireName(String name) {
@@ -45,5 +63,60 @@ public record Group<S>(String name, StateMachine<S> machine) {
      */
     public static <S> Group<S> of(String name, StateMachine<S> machine) {
         return new Group<>(name, machine);
+    }
+
+    /**
+     * Registers the handler of a type of effect. Every member needs it, because any of them may lead.
+     *
+     * @param type an effect's class, or a sealed interface of several
+     * @param handler the handler
+     * @param <E> the type of the effects
+     * @return a copy of this group with the handler
+     * @throws IllegalArgumentException if the state machine declares no such effect, or one of them has a handler
+     *     already
+     * @since 0.1.0
+     */
+    public <E> Group<S> handling(Class<E> type, EffectHandler<? super E> handler) {
+        List<Class<?>> effects = machine.options().effects().stream()
+                .filter(type::isAssignableFrom)
+                .toList();
+        if (effects.isEmpty()) {
+            throw new IllegalArgumentException("The state machine of group " + name + " emits no "
+                    + type.getSimpleName() + "; add .emitting(" + type.getSimpleName() + ".class) to its builder.");
+        }
+        for (Class<?> effect : effects) {
+            if (isHandled(effect)) {
+                throw new IllegalArgumentException(
+                        "The effect " + effect.getSimpleName() + " has a handler already; remove one of the two.");
+            }
+        }
+        Map<Class<?>, EffectHandler<?>> all = new HashMap<>(handlers);
+        all.put(type, handler);
+        return new Group<>(name, machine, all, delivery);
+    }
+
+    /**
+     * Sets how effects are delivered.
+     *
+     * @param settings the timeout, backoff and concurrency
+     * @return a copy of this group with the settings
+     * @since 0.1.0
+     */
+    public Group<S> delivering(DeliverySettings settings) {
+        return new Group<>(name, machine, handlers, settings);
+    }
+
+    void requireHandlers() {
+        for (Class<?> effect : machine.options().effects()) {
+            if (!isHandled(effect)) {
+                throw new IllegalArgumentException("The group \"" + name + "\" cannot be started: the effect "
+                        + effect.getSimpleName() + " has no handler. Add .handling(" + effect.getSimpleName()
+                        + ".class, ...) to the group.");
+            }
+        }
+    }
+
+    private boolean isHandled(Class<?> effect) {
+        return handlers.keySet().stream().anyMatch(type -> type.isAssignableFrom(effect));
     }
 }

@@ -45,6 +45,39 @@ public interface GroupClient {
     <R> CompletionStage<R> ask(Command<R> command, Duration timeout);
 
     /**
+     * Submits a command under an idempotency key, with {@code murmuration.ask-timeout} as the timeout. The group
+     * applies at most one command for each key while it retains the key, by default for 24 hours. A repeated call, from
+     * any node or process, gets the first reply or rejection. It is therefore safe to retry after an
+     * {@link OutcomeUnknownException}.
+     *
+     * @param key a value that identifies the request within the group, such as an order number; 1 to 256 characters
+     * @param command the command, which must be equal in each call with this key
+     * @param <R> the type of the reply
+     * @return the first reply. Fails with {@link NotAppliedException.KeyReused} if the key belongs to another command,
+     *     and otherwise like {@link #ask(Command)}. Except for a {@link NotAppliedException.Rejected}, a failure says
+     *     nothing about earlier calls with this key
+     * @throws IllegalArgumentException if the key is invalid
+     * @since 0.1.0
+     */
+    default <R> CompletionStage<R> ask(String key, Command<R> command) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys.");
+    }
+
+    /**
+     * Submits a command like {@link #ask(String, Command)}, with the given timeout.
+     *
+     * @param key the idempotency key
+     * @param command the command
+     * @param timeout how long to keep trying; must be positive
+     * @param <R> the type of the reply
+     * @return the first reply; fails as described for {@link #ask(String, Command)}
+     * @since 0.1.0
+     */
+    default <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys.");
+    }
+
+    /**
      * Runs a linearizable query, with {@code murmuration.ask-timeout} as the timeout. The reply reflects every command
      * that was acknowledged on any node before this call (thesis 6.4). A query has no effect and is not written to the
      * log.

@@ -76,11 +76,13 @@ public final class Murmuration implements Extension {
      * @param group the group's definition, which must be the same on all nodes
      * @param <S> the type of the state
      * @return the replica
-     * @throws IllegalArgumentException if the settings are invalid or the state machine's types cannot be encoded
+     * @throws IllegalArgumentException if the settings are invalid, the state machine's types cannot be encoded, or an
+     *     effect has no handler
      * @throws IllegalStateException if this node has already started the group or has a client for it, or is shutting
      *     down
      */
     public <S> Replica<S> start(Group<S> group) {
+        group.requireHandlers();
         return node.start(group, false, replicas);
     }
 
@@ -98,6 +100,7 @@ public final class Murmuration implements Extension {
      * @throws IllegalStateException as described for {@link #start}
      */
     public <S> Replica<S> create(Group<S> group) {
+        group.requireHandlers();
         return node.start(group, true, replicas);
     }
 

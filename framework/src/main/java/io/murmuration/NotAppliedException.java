@@ -1,6 +1,8 @@
 package io.murmuration;
 
 import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The command had no effect and never will, so it is safe to send it again. Either it never left this node, or every
@@ -86,11 +88,12 @@ public abstract sealed class NotAppliedException extends MurmurationException {
     }
 
     /** The fold rejected the command with {@code Applied.rejected}. The state that the fold returned is kept. */
-    public static final class Rejected extends NotAppliedException {
+    public static sealed class Rejected extends NotAppliedException {
         private static final long serialVersionUID = 1L;
 
         private final String reason;
         private final long index;
+        private final transient @Nullable Object value;
 
         /**
          * Creates the exception.
@@ -99,9 +102,21 @@ public abstract sealed class NotAppliedException extends MurmurationException {
          * @param index the log index of the command
          */
         public Rejected(String reason, long index) {
+            this(reason, index, null);
+        }
+
+        /**
+         * Creates the exception for a typed rejection.
+         *
+         * @param reason the reason that the fold gave
+         * @param index the log index of the command
+         * @param value the value that the fold gave, or null
+         */
+        public Rejected(String reason, long index, @Nullable Object value) {
             super("The command was rejected at index " + index + ": " + reason);
             this.reason = reason;
             this.index = index;
+            this.value = value;
         }
 
         /**
@@ -120,6 +135,58 @@ public abstract sealed class NotAppliedException extends MurmurationException {
          */
         public long index() {
             return index;
+        }
+
+        /**
+         * Returns the value that the fold passed to {@link io.murmuration.machine.Applied#rejectedWith}.
+         *
+         * @param type the expected type
+         * @param <E> that type
+         * @return the value; empty if the rejection has none of this type, or it could not be encoded or decoded
+         * @since 0.1.0
+         */
+        public <E> Optional<E> value(Class<E> type) {
+            return Optional.ofNullable(value).filter(type::isInstance).map(type::cast);
+        }
+    }
+
+    /**
+     * The command's fold threw, and the state machine
+     * {@linkplain io.murmuration.machine.StateMachine.Builder#rejectingOnException rejects such commands}. Nothing has
+     * changed. The reason names the exception, and the leader logs its stack trace.
+     *
+     * @since 0.1.0
+     */
+    public static final class FoldThrew extends Rejected {
+        private static final long serialVersionUID = 1L;
+
+        /**
+         * Creates the exception.
+         *
+         * @param reason the class and message of the fold's exception
+         * @param index the log index of the rejection
+         */
+        public FoldThrew(String reason, long index) {
+            super(reason, index);
+        }
+    }
+
+    /**
+     * The idempotency key was already used for a different command.
+     *
+     * @since 0.1.0
+     */
+    public static final class KeyReused extends Rejected {
+        private static final long serialVersionUID = 1L;
+
+        /**
+         * Creates the exception.
+         *
+         * @param reason the index of the key's first use, and the remedy
+         * @param index the log index of the refused command
+         */
+        public KeyReused(String reason, long index) {
+            super(reason, index);
         }
     }
 

@@ -4,9 +4,9 @@ package io.murmuration;
  * The command was sent, but no definite answer arrived before the timeout. It may have taken effect, or may still do
  * so.
  *
- * <p>Sending it again can apply it twice, unless the command is idempotent: for example, it carries a request id that
- * the fold recognizes. You can also read the state to look for the command's effect, but an effect that is missing may
- * still appear later.
+ * <p>If it was sent with an {@linkplain GroupClient#ask(String, io.murmuration.machine.Command) idempotency key}, send
+ * it again with the same key. Without one, sending it again can apply it twice. You can also read the state to look for
+ * the command's effect, but an effect that is missing may still appear later.
  *
  * @since 0.1.0
  */
@@ -23,8 +23,8 @@ public sealed class OutcomeUnknownException extends MurmurationException {
     }
 
     /**
-     * The command took effect, but its reply was null, too large or not encodable. Do not retry; read the state for the
-     * result.
+     * The command took effect, but its reply was null, too large, not encodable or no longer retained. Do not retry;
+     * read the state for the result.
      */
     public static final class ReplyLost extends OutcomeUnknownException {
         private static final long serialVersionUID = 1L;

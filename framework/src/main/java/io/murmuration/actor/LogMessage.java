@@ -1,8 +1,10 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Notice;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import java.util.List;
 import java.util.UUID;
@@ -136,4 +138,22 @@ public sealed interface LogMessage
      * @param index the index of the deletion
      */
     record DeletedAt(long index) implements Local {}
+
+    /** From Machine: send {@link MachineMessage.Leads} now and at every change. */
+    record FollowLeadership() implements Local {}
+
+    /**
+     * From Machine: append these entries. Ignored unless this node still leads the term.
+     *
+     * @param term the term
+     * @param payloads ticks, completions of effects, or a retention
+     */
+    record Append(long term, List<Payload> payloads) implements Local {}
+
+    /**
+     * Answers {@link MachineMessage.RunDry}.
+     *
+     * @param result the entries that may be appended
+     */
+    record DryRunEnded(DryRun.Result result) implements Local {}
 }

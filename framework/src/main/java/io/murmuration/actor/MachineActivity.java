@@ -125,7 +125,9 @@ public final class MachineActivity {
                 List<Entry> entries = committed.entries();
                 last = entries.isEmpty() ? 0 : entries.get(entries.size() - 1).index();
                 begin(Kind.FOLDING);
-            } else if (message instanceof MachineMessage.Slice || message instanceof MachineMessage.Restore) {
+            } else if (message instanceof MachineMessage.Slice
+                    || message instanceof MachineMessage.RunDry
+                    || message instanceof MachineMessage.Restore) {
                 begin(Kind.FOLDING);
             } else if (message instanceof MachineMessage.Watch) {
                 begin(Kind.WATCHING);

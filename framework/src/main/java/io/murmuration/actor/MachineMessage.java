@@ -1,12 +1,17 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.apply.DryRunCopy;
 import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Question;
 import io.murmuration.core.apply.Watcher;
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.Payload;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** The messages of a replica's Machine. */
 public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs, SnapshotsMessage.ToMachine, Wire {
@@ -86,4 +91,58 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
      * @param replyTo receives a {@link StatusPart.OfMachine}
      */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}
+
+    /** The messages of the tasks that only a leader's Machine has. */
+    sealed interface ForLeader extends Local {}
+
+    /**
+     * From Log, after {@link LogMessage.FollowLeadership}.
+     *
+     * @param term the term that this node leads, or 0
+     */
+    record Leads(long term) implements ForLeader {}
+
+    /**
+     * From Log: fold entries on a copy of the state. Answered with {@link LogMessage.DryRunEnded}.
+     *
+     * @param request the entries
+     */
+    record RunDry(DryRun request) implements ForLeader {}
+
+    /**
+     * From a background thread: the state has been copied for dry runs.
+     *
+     * @param copy the copy
+     */
+    record Copied(DryRunCopy copy) implements ForLeader {}
+
+    /**
+     * From Log: entries of a {@link LogMessage.Append} were not queued.
+     *
+     * @param term the term of the request
+     * @param payloads the entries
+     * @param why the reason, as a clause
+     */
+    record NotAppended(long term, List<Payload> payloads, String why) implements ForLeader {}
+
+    /**
+     * An effect's handler has succeeded.
+     *
+     * @param attempt the attempt's id
+     * @param result the command that it returned, or null
+     */
+    record Delivered(long attempt, @Nullable Encoded result) implements ForLeader {}
+
+    /**
+     * An effect's handler has failed.
+     *
+     * @param attempt the attempt's id
+     * @param error the failure, as a clause
+     * @param cause the exception, or null
+     */
+    record NotDelivered(
+            long attempt, String error, @Nullable Throwable cause) implements ForLeader {}
+
+    /** The timer of the leader's tasks has fired. */
+    record Wake() implements ForLeader {}
 }

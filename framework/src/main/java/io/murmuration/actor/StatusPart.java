@@ -1,5 +1,6 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.apply.ManagedView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.Notice;
@@ -30,8 +31,14 @@ public sealed interface StatusPart {
      * @param sessions the number of open sessions
      * @param hasState false while it waits for another member's state
      * @param paused whether folding is paused for a snapshot of a mutable state
+     * @param managed its timers, effects and idempotency keys
      */
-    record OfMachine(long applied, int sessions, boolean hasState, boolean paused) implements StatusPart {}
+    record OfMachine(long applied, int sessions, boolean hasState, boolean paused, ManagedView managed)
+            implements StatusPart {
+        public OfMachine(long applied, int sessions, boolean hasState, boolean paused) {
+            this(applied, sessions, hasState, paused, ManagedView.EMPTY);
+        }
+    }
 
     /**
      * The part of Snapshots.

@@ -1,40 +1,83 @@
 package io.murmuration.machine;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a fold: the next state, and either a reply or the reason for a rejection. If it has neither, the fold
- * replied null: the command takes effect, and the caller is told that the reply was lost.
+ * The result of a fold: the next state, either a reply or the reason for a rejection, and changes to timers and
+ * effects. A null reply is the normal result of a {@code Command<Void>}. Any other command takes effect, and its caller
+ * is told that the reply was lost.
+ *
+ * <pre>{@code
+ * Applied.of(next, reply)
+ *     .schedule("order-17", Duration.ofMinutes(15), new Expire("order-17"))
+ *     .emit("order-17", new Reserved("order-17"));
+ * }</pre>
  *
  * @param state the next state
  * @param reply the reply, or null if the command was rejected or the fold replied null
  * @param reason why the command was rejected, or null if it was not
+ * @param rejection the value of a typed rejection, or null
+ * @param actions the changes to timers and effects, in order
  * @param <S> the type of the state
  * @param <R> the type of the reply
  * @since 0.1.0
  */
 public record Applied<S, R>(
-        S state, @Nullable R reply, @Nullable String reason) {
+        S state,
+        @Nullable R reply,
+        @Nullable String reason,
+        @Nullable Object rejection,
+        List<Action> actions) {
     /**
      * Validates the result.
      *
      * @throws NullPointerException if the state is null
-     * @throws IllegalArgumentException if there is both a reply and a reason
+     * @throws IllegalArgumentException if there is both a reply and a reason, or a rejection without a reason
      */
     public Applied {
         Objects.requireNonNull(state, "A fold returned no state; return the state it was given if nothing changes.");
         if (reply != null && reason != null) {
             throw new IllegalArgumentException("A fold answers with a reply or with a reason, not with both.");
         }
+        if (rejection != null && reason == null) {
+            throw new IllegalArgumentException("A rejection needs a reason.");
+        }
+        actions = List.copyOf(actions);
+    }
+
+    /**
+     * Creates a result without actions.
+     *
+     * @param state the next state
+     * @param reply the reply, or null
+     * @param reason why the command was rejected, or null if it was not
+     */
+    public Applied(S state, @Nullable R reply, @Nullable String reason) {
+        this(state, reply, reason, null, List.of());
+    }
+
+    /**
+     * Creates the result of a successful {@code Command<Void>}.
+     *
+     * @param state the next state
+     * @param <S> the type of the state
+     * @return the next state
+     * @since 0.1.0
+     */
+    public static <S> Applied<S, Void> of(S state) {
+        return new Applied<>(state, null, null);
     }
 
     /**
      * Creates the result of a successful command.
      *
      * @param state the next state
-     * @param reply the reply; if it is null, the command still takes effect, and the caller gets
-     *     {@link io.murmuration.OutcomeUnknownException.ReplyLost}
+     * @param reply the reply; if it is null for a type other than {@code Void}, the command still takes effect, and the
+     *     caller gets {@link io.murmuration.OutcomeUnknownException.ReplyLost}
      * @param <S> the type of the state
      * @param <R> the type of the reply
      * @return the next state and the reply
@@ -56,5 +99,76 @@ public record Applied<S, R>(
      */
     public static <S, R> Applied<S, R> rejected(S state, String reason) {
         return new Applied<>(state, null, Objects.requireNonNull(reason, "A rejection needs a reason."));
+    }
+
+    /**
+     * Rejects a command like {@link #rejected}, with a value that the caller can inspect.
+     *
+     * @param state the next state, usually the one that the fold received
+     * @param rejection a value of the type that the command declares with {@link Rejects}; its {@code toString()} is
+     *     the reason
+     * @param <S> the type of the state
+     * @param <R> the type of the reply
+     * @return the state and the rejection
+     * @since 0.1.0
+     */
+    public static <S, R> Applied<S, R> rejectedWith(S state, Object rejection) {
+        Objects.requireNonNull(rejection, "A rejection needs a value.");
+        return new Applied<>(state, null, rejection.toString(), rejection, List.of());
+    }
+
+    /**
+     * Schedules a command, and replaces any timer with the same key. Unless it is cancelled or replaced, the command is
+     * applied exactly once, as an entry of its own whose {@link Meta#elapsed} is at least {@code delay} later. Its
+     * reply is discarded.
+     *
+     * @param key identifies the timer within the group; 1 to 256 characters
+     * @param delay the delay, rounded up to milliseconds; zero or less means as soon as possible
+     * @param command a command that has a fold
+     * @return a copy of this result with the timer
+     * @since 0.1.0
+     */
+    public Applied<S, R> schedule(String key, Duration delay, Command<?> command) {
+        return with(new Action.Schedule(key, delay, command));
+    }
+
+    /**
+     * Cancels a timer. Does nothing if none with this key is pending.
+     *
+     * @param key the timer's key
+     * @return a copy of this result with the cancellation
+     * @since 0.1.0
+     */
+    public Applied<S, R> cancel(String key) {
+        return with(new Action.Cancel(key));
+    }
+
+    /**
+     * Emits an effect. Once this command is committed, the leader passes it to its handler, at least once.
+     *
+     * @param key effects with the same key are delivered in order, one at a time; 1 to 256 characters
+     * @param effect a value of a type that was declared with {@link StateMachine.Builder#emitting}
+     * @return a copy of this result with the effect
+     * @since 0.1.0
+     */
+    public Applied<S, R> emit(String key, Object effect) {
+        return with(new Action.Emit(key, effect));
+    }
+
+    /**
+     * Adds many actions at once. Use it instead of a loop, because each of the other methods copies the list.
+     *
+     * @param more the actions that follow those of this result
+     * @return a copy of this result with the actions
+     * @since 0.1.0
+     */
+    public Applied<S, R> withActions(List<? extends Action> more) {
+        List<Action> all = new ArrayList<>(actions);
+        all.addAll(more);
+        return new Applied<>(state, reply, reason, rejection, all);
+    }
+
+    private Applied<S, R> with(Action action) {
+        return withActions(List.of(action));
     }
 }

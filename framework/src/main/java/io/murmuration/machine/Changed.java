@@ -9,6 +9,9 @@ import java.util.Objects;
  * each index, start from a state with a known index and apply the later commands: {@code machine.apply(state,
  * changed.command(), changed.meta()).state()} is the state that every node had at that index.
  *
+ * <p>The commands of timers, effect results and version upgrades are included. A command that was rejected because its
+ * fold threw is not.
+ *
  * @param meta the entry's index, term and log time, as passed to the fold
  * @param command the command
  * @param outcome the fold's result
@@ -41,7 +44,8 @@ public record Changed(Meta meta, Command<?> command, Outcome outcome) {
     /**
      * The command was applied and produced a reply.
      *
-     * @param reply the fold's reply, of the type that the command declares
+     * @param reply the fold's reply, of the type that the command declares; an empty {@code Optional} for a
+     *     {@code Command<Void>}
      * @since 0.1.0
      */
     public record Replied(Object reply) implements Outcome {

@@ -5,8 +5,8 @@ package io.murmuration.machine;
  * they must be pure. The same state, command and meta must give the same result, and the given state must not be
  * modified. Do not depend on clocks, random numbers, I/O or the iteration order of hash collections.
  *
- * <p>A fold that throws stops the replica, which reports the command's index and class; a committed entry is never
- * skipped. To refuse a command, return {@link Applied#rejected}.
+ * <p>A fold that throws stops the replica, unless the machine is built with
+ * {@link StateMachine.Builder#rejectingOnException}. To refuse a command, return {@link Applied#rejected}.
  *
  * @param <S> the type of the state, an immutable value
  * @param <C> the type of the command

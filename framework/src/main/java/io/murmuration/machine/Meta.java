@@ -1,27 +1,101 @@
 package io.murmuration.machine;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Random;
+import java.util.UUID;
 
 /**
  * The metadata of the log entry that a fold applies. It is identical on every node and at every replay, so it gives a
- * fold deterministic time and randomness.
+ * fold deterministic time, randomness and ids. Only the first four components count for {@code equals} and
+ * {@code toString}.
  *
  * @param index the entry's log index
  * @param term the term of the leader that created the entry
  * @param time the leader's wall-clock time when it created the entry; it never goes backwards (§8)
  * @param elapsed the sum of the steps of the leaders' clocks, each capped at 10 s. Use it for expiry: a clock that
  *     jumps ahead can neither expire everything at once nor suspend expiry after it is set back
+ * @param group the random id of the group that logged the entry; a restored or recovered group has a new one
+ * @param version the machine version that is active at this entry; 0 until one is activated
  * @since 0.1.0
  */
-public record Meta(long index, long term, Instant time, Duration elapsed) {
+public record Meta(long index, long term, Instant time, Duration elapsed, UUID group, int version) {
+    private static final UUID NO_GROUP = new UUID(0, 0);
+
+    /** Accepts a null group, which a value that was stored without one is decoded with. */
+    public Meta {
+        group = Objects.requireNonNullElse(group, NO_GROUP);
+    }
+
     /**
-     * Returns a new random number generator that is seeded from the entry. Each call restarts the same sequence.
+     * Creates the metadata of an entry outside any group, at machine version 0.
+     *
+     * @param index the entry's log index
+     * @param term the term of the leader that created the entry
+     * @param time the leader's wall-clock time
+     * @param elapsed the elapsed log time
+     */
+    public Meta(long index, long term, Instant time, Duration elapsed) {
+        this(index, term, time, elapsed, NO_GROUP, 0);
+    }
+
+    /**
+     * Returns an id that no other entry gets, in this or any other group, even after a restore. It is no secret.
+     *
+     * @return the same as {@code id(0)}
+     * @since 0.1.0
+     */
+    public UUID id() {
+        return id(0);
+    }
+
+    /**
+     * Returns one of this entry's ids, for a fold that needs several.
+     *
+     * @param number selects the id; effects use the negative numbers, starting with -1
+     * @return an id that is the same on every node and at every replay
+     * @since 0.1.0
+     */
+    public UUID id(int number) {
+        return UUID.nameUUIDFromBytes(ByteBuffer.allocate(4 * Long.BYTES + Integer.BYTES)
+                .putLong(group.getMostSignificantBits())
+                .putLong(group.getLeastSignificantBits())
+                .putLong(index)
+                .putLong(term)
+                .putInt(number)
+                .array());
+    }
+
+    /**
+     * Returns a new random number generator that is seeded from the entry. Each call restarts the same sequence. Other
+     * groups get the same sequences, so use {@link #id()} for identifiers.
      *
      * @return a generator that produces the same numbers on every node
      */
     public Random random() {
         return new Random(index * 0x9E3779B97F4A7C15L ^ term);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Meta that
+                && index == that.index
+                && term == that.term
+                && Objects.equals(time, that.time)
+                && Objects.equals(elapsed, that.elapsed);
+    }
+
+    /** Equals that of a record with the first four components, so that replaying a log gives the same state. */
+    @Override
+    public int hashCode() {
+        int hash = 31 * Long.hashCode(index) + Long.hashCode(term);
+        return 31 * (31 * hash + Objects.hashCode(time)) + Objects.hashCode(elapsed);
+    }
+
+    @Override
+    public String toString() {
+        return "Meta[index=" + index + ", term=" + term + ", time=" + time + ", elapsed=" + elapsed + "]";
     }
 }

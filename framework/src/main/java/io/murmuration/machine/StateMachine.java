@@ -1,14 +1,19 @@
 package io.murmuration.machine;
 
 import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines a replicated service: an initial state, a fold for each command type and a function for each query type. It
@@ -28,12 +33,22 @@ public final class StateMachine<S> {
     private final S initial;
     private final Map<Class<?>, Fold<S, Object, Object>> folds;
     private final Map<Class<?>, BiFunction<S, Object, Object>> answers;
+    private final MachineOptions options;
+    private final List<Observer> observers;
+    private final Set<Class<?>> withoutReply = new HashSet<>();
 
     private StateMachine(
             S initial,
             Map<Class<?>, Fold<S, Object, Object>> folds,
-            Map<Class<?>, BiFunction<S, Object, Object>> answers) {
+            Map<Class<?>, BiFunction<S, Object, Object>> answers,
+            MachineOptions options,
+            List<Observer> observers) {
         this.initial = initial;
+        this.options = options;
+        this.observers = List.copyOf(observers);
+        folds.keySet().stream()
+                .filter(type -> TypeArguments.of(type, Command.class) == Void.class)
+                .forEach(withoutReply::add);
         this.folds = Collections.unmodifiableMap(new LinkedHashMap<>(folds));
         this.answers = Collections.unmodifiableMap(new LinkedHashMap<>(answers));
     }
@@ -77,6 +92,27 @@ public final class StateMachine<S> {
     }
 
     /**
+     * Returns the options that were set on the builder.
+     *
+     * @return the options, with defaults for those that were not set
+     * @since 0.1.0
+     */
+    public MachineOptions options() {
+        return options;
+    }
+
+    /**
+     * Returns whether a command declares {@code Void} as its reply type.
+     *
+     * @param command a command that has a fold
+     * @return true if null is its normal reply
+     * @since 0.1.0
+     */
+    public boolean repliesVoid(Command<?> command) {
+        return withoutReply.contains(typeOf(command));
+    }
+
+    /**
      * Answers a query from the given state.
      *
      * @param state the state to query
@@ -102,7 +138,8 @@ public final class StateMachine<S> {
      * @param command the command
      * @param meta the entry's index, term and time
      * @return the result of the fold registered for the command's class
-     * @throws IllegalArgumentException if no fold is registered for that class
+     * @throws IllegalArgumentException if no fold is registered for that class or for a command that it schedules, or
+     *     if it returns an effect or a rejection of a type that is not declared
      */
     public Applied<S, ?> apply(S state, Command<?> command, Meta meta) {
         Class<?> type = typeOf(command);
@@ -110,8 +147,35 @@ public final class StateMachine<S> {
         if (fold == null) {
             throw new IllegalArgumentException(noFold(type));
         }
-        return Objects.requireNonNull(
+        Applied<S, ?> result = Objects.requireNonNull(
                 fold.apply(state, command, meta), () -> "The fold for " + name(type) + " returned null.");
+        if (result.rejection() != null || !result.actions().isEmpty()) {
+            requireDeclared(type, result);
+        }
+        for (int at = 0; at < observers.size(); at++) {
+            observers.get(at).folded(command, meta, state, result);
+        }
+        return result;
+    }
+
+    private void requireDeclared(Class<?> command, Applied<S, ?> result) {
+        Object rejection = result.rejection();
+        Class<?> declared = rejection == null ? null : TypeArguments.of(command, Rejects.class);
+        if (rejection != null && (declared == null || !declared.isInstance(rejection))) {
+            String value = name(typeOf(rejection));
+            throw new IllegalArgumentException("The fold for " + name(command) + " rejected it with a " + value
+                    + ", which it does not declare. Let it implement Rejects<" + value + ">.");
+        }
+        for (Action action : result.actions()) {
+            if (action instanceof Action.Schedule timer && !folds.containsKey(typeOf(timer.command()))) {
+                throw new IllegalArgumentException(noFold(typeOf(timer.command())));
+            }
+            if (action instanceof Action.Emit emit && !options.effects().contains(typeOf(emit.effect()))) {
+                Class<?> effect = typeOf(emit.effect());
+                throw new IllegalArgumentException("The effect " + name(effect) + " is not declared; add .emitting("
+                        + effect.getSimpleName() + ".class).");
+            }
+        }
     }
 
     /** A listener for the commands that a state machine applies. */
@@ -136,15 +200,19 @@ public final class StateMachine<S> {
      * @return a state machine with the same folds and query functions
      */
     public StateMachine<S> observed(Observer observer) {
-        Map<Class<?>, Fold<S, Object, Object>> seen = new LinkedHashMap<>();
-        folds.forEach((type, fold) -> seen.put(type, (state, command, meta) -> {
-            Applied<S, Object> result = fold.apply(state, command, meta);
-            if (result != null && command instanceof Command<?> known) {
-                observer.folded(known, meta, state, result);
-            }
-            return result;
-        }));
-        return new StateMachine<>(initial, seen, answers);
+        List<Observer> all = new ArrayList<>(observers);
+        all.add(observer);
+        return new StateMachine<>(initial, folds, answers, options, all);
+    }
+
+    /**
+     * Returns a copy of this state machine that reports to no observer. The leader uses it for dry runs.
+     *
+     * @return a state machine with the same folds and query functions
+     * @since 0.1.0
+     */
+    public StateMachine<S> unobserved() {
+        return new StateMachine<>(initial, folds, answers, options, List.of());
     }
 
     /** An enum constant with a body has its own class. */
@@ -175,6 +243,12 @@ public final class StateMachine<S> {
         private final S initial;
         private final Map<Class<?>, Fold<S, Object, Object>> folds = new LinkedHashMap<>();
         private final Map<Class<?>, BiFunction<S, Object, Object>> answers = new LinkedHashMap<>();
+        private final Set<Class<?>> effects = new LinkedHashSet<>();
+        private boolean rejectsOnException;
+        private MachineOptions.Backlog backlog = MachineOptions.Backlog.DEFAULT;
+        private MachineOptions.Retention retention = MachineOptions.Retention.DEFAULT;
+        private int version;
+        private MachineOptions.@Nullable Upgrade upgrade;
 
         private Builder(S initial) {
             this.initial = initial;
@@ -237,6 +311,99 @@ public final class StateMachine<S> {
             return this;
         }
 
+        /**
+         * Declares effects that folds may {@linkplain Applied#emit emit}. Each needs a handler, which is registered
+         * with {@link io.murmuration.Group#handling}. To bound the backlog, the leader then folds each command once
+         * more before it logs it.
+         *
+         * @param type a record, an enum, or a sealed interface of several
+         * @return this builder
+         * @throws IllegalArgumentException if the type is open to subclasses
+         * @since 0.1.0
+         */
+        public Builder<S> emitting(Class<?> type) {
+            collect(type, effects, "effect");
+            return this;
+        }
+
+        /**
+         * Limits the undelivered effects; by default to 100,000 and 64 MiB. One key may use a tenth of each limit. At a
+         * limit, a command that would emit is refused as overloaded, and such a timer is postponed.
+         *
+         * @param count the maximum number of effects
+         * @param bytes their maximum size
+         * @return this builder
+         * @throws IllegalArgumentException if a limit is not positive
+         * @since 0.1.0
+         */
+        public Builder<S> limitingEffects(int count, long bytes) {
+            backlog = new MachineOptions.Backlog(count, bytes);
+            return this;
+        }
+
+        /**
+         * Sets how long idempotency keys are kept; by default 24 hours and 64 MiB. A change reaches all replicas
+         * through the log when a node that has it becomes leader.
+         *
+         * @param time the time after a key's first use, measured in {@link Meta#elapsed}
+         * @param bytes the maximum size of keys and replies, 4 KiB to 1 GiB; beyond it the oldest are dropped early
+         * @return this builder
+         * @throws IllegalArgumentException if a value is out of range
+         * @since 0.1.0
+         */
+        public Builder<S> retainingKeys(Duration time, long bytes) {
+            retention = new MachineOptions.Retention(time, bytes);
+            return this;
+        }
+
+        /**
+         * Makes an exception in a fold reject that command, instead of stopping every replica. The leader folds each
+         * command once before it logs it. If that throws, it logs a rejection in its place, which no replica and no
+         * later release ever folds. The caller gets {@link io.murmuration.NotAppliedException.FoldThrew}.
+         *
+         * <p>Use it with an immutable state. An {@code OutOfMemoryError} or an undecodable command still stops the
+         * replica.
+         *
+         * @return this builder
+         * @since 0.1.0
+         */
+        public Builder<S> rejectingOnException() {
+            rejectsOnException = true;
+            return this;
+        }
+
+        /**
+         * Declares the highest machine version that these folds implement. The group activates it at one log index,
+         * once all members have it. Folds select their behavior by {@link Meta#version}, and must keep that of earlier
+         * versions.
+         *
+         * @param highest the version, from 0
+         * @return this builder
+         * @throws IllegalArgumentException if the version is negative
+         * @since 0.1.0
+         */
+        public Builder<S> version(int highest) {
+            if (highest < 0) {
+                throw new IllegalArgumentException("The machine version is " + highest + "; it must not be negative.");
+            }
+            version = highest;
+            return this;
+        }
+
+        /**
+         * Declares a machine version like {@link #version(int)}, with a command that is applied at each activation.
+         *
+         * @param highest the version, from 0
+         * @param migration creates the command from the old and the new version
+         * @return this builder
+         * @throws IllegalArgumentException if the version is negative
+         * @since 0.1.0
+         */
+        public Builder<S> version(int highest, MachineOptions.Upgrade migration) {
+            upgrade = Objects.requireNonNull(migration);
+            return version(highest);
+        }
+
         private static void requireConcrete(Class<?> type, String what) {
             if (Modifier.isAbstract(type.getModifiers()) && !type.isEnum()) {
                 throw new IllegalArgumentException(
@@ -254,7 +421,7 @@ public final class StateMachine<S> {
          */
         public StateMachine<S> covering(Class<?> commands, Class<?> queries) {
             Set<Class<?>> permitted = new LinkedHashSet<>();
-            collect(queries, permitted);
+            collect(queries, permitted, "command");
             for (Class<?> query : permitted) {
                 if (!answers.containsKey(query)) {
                     throw new IllegalArgumentException(noAnswer(query));
@@ -280,7 +447,7 @@ public final class StateMachine<S> {
          */
         public StateMachine<S> covering(Class<?> family) {
             Set<Class<?>> permitted = new LinkedHashSet<>();
-            collect(family, permitted);
+            collect(family, permitted, "command");
             for (Class<?> command : permitted) {
                 if (!folds.containsKey(command)) {
                     throw new IllegalArgumentException(noFold(command));
@@ -292,15 +459,17 @@ public final class StateMachine<S> {
                             name(command) + " has a fold but does not belong to " + name(family) + ".");
                 }
             }
-            return new StateMachine<>(initial, folds, answers);
+            MachineOptions options =
+                    new MachineOptions(rejectsOnException, List.copyOf(effects), backlog, retention, version, upgrade);
+            return new StateMachine<>(initial, folds, answers, options, List.of());
         }
 
-        private static void collect(Class<?> type, Set<Class<?>> into) {
+        private static void collect(Class<?> type, Set<Class<?>> into, String kind) {
             if (type.isEnum()) {
                 into.add(type);
             } else if (type.isSealed()) {
                 for (Class<?> permitted : type.getPermittedSubclasses()) {
-                    collect(permitted, into);
+                    collect(permitted, into, kind);
                 }
                 if (!Modifier.isAbstract(type.getModifiers())) {
                     into.add(type);
@@ -308,9 +477,8 @@ public final class StateMachine<S> {
             } else if (Modifier.isFinal(type.getModifiers())) {
                 into.add(type);
             } else {
-                throw new IllegalArgumentException(
-                        name(type) + " is open to subclasses, so its command types cannot be listed. Seal it, make it"
-                                + " final, or make it a record.");
+                throw new IllegalArgumentException(name(type) + " is open to subclasses, so its " + kind
+                        + " types cannot be listed. Seal it, make it" + " final, or make it a record.");
             }
         }
     }

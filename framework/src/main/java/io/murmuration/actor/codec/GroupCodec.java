@@ -71,6 +71,7 @@ public class GroupCodec implements Codec {
     private final Set<Integer> serializers = new HashSet<>();
     private final Map<Class<?>, ValueEncoder> encoders = new ConcurrentHashMap<>();
     private final long replyShape;
+    private final long actionShape;
     private final Set<String> typeParts;
     private final StateTypes stateTypes;
     /** Encodes strings that Pekko's string serializer would alter. Null if no reply or state is a bare string. */
@@ -92,6 +93,7 @@ public class GroupCodec implements Codec {
             }
         }
         replyShape = new ReplyShape(cbor.mapper(), types).hash();
+        actionShape = new ReplyShape(cbor.mapper(), types, types.actions()).hash();
         typeParts = TypeParts.declaredBy(walked.classes());
         stateTypes = new StateTypes(cbor.mapper().getTypeFactory(), walked.classes());
         escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
@@ -108,6 +110,7 @@ public class GroupCodec implements Codec {
         bound.addAll(other.bound);
         serializers.addAll(other.serializers);
         replyShape = other.replyShape;
+        actionShape = other.actionShape;
         typeParts = other.typeParts;
         stateTypes = other.stateTypes;
         escapedText = other.escapedText;
@@ -423,6 +426,17 @@ public class GroupCodec implements Codec {
     @Override
     public long replyShape() {
         return replyShape;
+    }
+
+    @Override
+    public long actionShape() {
+        return actionShape;
+    }
+
+    @Override
+    public long fingerprint(Object command, Encoded encoded) {
+        return Codec.super.fingerprint(
+                command, new Encoded(encoded.serializer(), typeOf(encoded.manifest()), encoded.bytes()));
     }
 
     private ValueEncoder encoder(Object value, boolean tagged) {

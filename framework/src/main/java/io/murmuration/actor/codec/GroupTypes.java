@@ -6,6 +6,7 @@ import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
 import java.lang.reflect.Modifier;
 import java.nio.charset.Charset;
@@ -47,6 +48,9 @@ final class GroupTypes {
     /** The declared reply types of the commands. */
     private final Set<JavaType> replies = new LinkedHashSet<>();
 
+    /** The commands and effects, which folds may schedule and emit. */
+    private final Set<JavaType> actions = new LinkedHashSet<>();
+
     private GroupTypes(TypeFactory factory, SerializerBindings bindings) {
         this.factory = factory;
         this.bindings = bindings;
@@ -63,6 +67,7 @@ final class GroupTypes {
      */
     static GroupTypes of(StateMachine<?> machine, TypeFactory factory, SerializerBindings bindings) {
         GroupTypes types = asked(machine.commands(), machine.queries(), factory, bindings);
+        machine.options().effects().forEach(types::addEffect);
         types.addState(SealedTypes.classOf(machine.initial()), machine.initial());
         types.refuseAmbiguous();
         return types;
@@ -95,7 +100,14 @@ final class GroupTypes {
             SerializerBindings bindings) {
         GroupTypes types = new GroupTypes(factory, bindings);
         // Replies to queries are not compared between members, so they are not part of the reply shape.
-        commands.forEach(command -> types.replies.add(types.addRequest(command, Command.class, "command")));
+        for (Class<?> command : commands) {
+            JavaType reply = types.addRequest(command, Command.class, "command");
+            if (!reply.hasRawClass(Void.class)) {
+                types.replies.add(reply);
+            }
+            types.addRejection(command);
+            types.actions.add(factory.constructType(command));
+        }
         queries.forEach(query -> types.addRequest(query, Query.class, "query"));
         return types;
     }
@@ -116,6 +128,31 @@ final class GroupTypes {
         return replies;
     }
 
+    Set<JavaType> actions() {
+        return actions;
+    }
+
+    private void addEffect(Class<?> effect) {
+        if (effect.getTypeParameters().length > 0) {
+            throw new IllegalArgumentException("The effect " + effect.getSimpleName() + " is generic, so its type"
+                    + " arguments are unknown when it is decoded. Make it a record without type parameters.");
+        }
+        add(factory.constructType(effect), "the effect " + effect.getSimpleName());
+        actions.add(factory.constructType(effect));
+    }
+
+    private void addRejection(Class<?> command) {
+        if (!Rejects.class.isAssignableFrom(command)) {
+            return;
+        }
+        JavaType[] arguments = factory.findTypeParameters(factory.constructType(command), Rejects.class);
+        if (arguments.length == 0 || arguments[0].isJavaLangObject()) {
+            throw new IllegalArgumentException("The command " + command.getSimpleName()
+                    + " does not declare its rejection type. Implement Rejects<E> with a specific E.");
+        }
+        add(arguments[0], "the rejection of " + command.getSimpleName());
+    }
+
     /** Adds a command or query and its declared reply type, and returns the latter. */
     private JavaType addRequest(Class<?> asked, Class<?> kind, String word) {
         String name = asked.getSimpleName();
@@ -132,6 +169,9 @@ final class GroupTypes {
             throw new IllegalArgumentException("The " + word + " " + name
                     + " does not declare its reply type. Implement " + interfaceName
                     + "<R> with a specific R, for example " + interfaceName + "<Long>.");
+        }
+        if (reply == Void.class && kind == Command.class) {
+            return arguments[0];
         }
         if (reply == Void.class) {
             throw new IllegalArgumentException("The " + word + " " + name

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -45,12 +46,15 @@ final class ReplyShape {
     private final NavigableMap<String, String> lines = new TreeMap<>();
 
     ReplyShape(ObjectMapper mapper, GroupTypes types) {
+        this(mapper, types, types.replies());
+    }
+
+    /** Describes other types of the group in the same way. */
+    ReplyShape(ObjectMapper mapper, GroupTypes types, Set<JavaType> described) {
         this.mapper = mapper;
         this.factory = mapper.getTypeFactory();
         this.types = types;
-        types.replies().stream()
-                .sorted(Comparator.comparing(JavaType::toCanonical))
-                .forEach(this::reply);
+        described.stream().sorted(Comparator.comparing(JavaType::toCanonical)).forEach(this::reply);
     }
 
     /** The hash of the description. Never 0, which means no shape. */

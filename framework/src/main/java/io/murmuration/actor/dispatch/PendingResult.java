@@ -68,7 +68,7 @@ public final class PendingResult {
      * @param result the claimed result
      */
     public record Claim(PendingResult result) {
-        public void complete(Object value) {
+        public void complete(@Nullable Object value) {
             result.report(null);
             result.future.complete(value);
         }

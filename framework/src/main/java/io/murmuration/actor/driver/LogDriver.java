@@ -65,6 +65,12 @@ public final class LogDriver {
             return core.flush(now);
         } else if (message instanceof LogMessage.Applied m) {
             return core.applied(m.index());
+        } else if (message instanceof LogMessage.DryRunEnded m) {
+            return core.dryRunEnded(m.result(), now);
+        } else if (message instanceof LogMessage.Append m) {
+            return core.proposeOwn(m.term(), m.payloads(), moment(now));
+        } else if (message instanceof LogMessage.FollowLeadership) {
+            return core.followLeadership();
         } else if (message instanceof LogMessage.Pulse) {
             return core.pulse();
         } else if (message instanceof LogMessage.Wake) {

@@ -130,6 +130,21 @@ final class LogRouter implements Port {
     }
 
     @Override
+    public void leads(Effect.Leads effect) {
+        host.toMachine(new MachineMessage.Leads(effect.term()));
+    }
+
+    @Override
+    public void runDry(Effect.RunDry effect) {
+        host.toMachine(new MachineMessage.RunDry(effect.request()));
+    }
+
+    @Override
+    public void notAppended(Effect.NotAppended effect) {
+        host.toMachine(new MachineMessage.NotAppended(effect.term(), effect.payloads(), effect.why()));
+    }
+
+    @Override
     public void fetch(Effect.Fetch effect) {
         host.toSnapshots(new SnapshotsMessage.Fetch(effect.snapshot()));
     }

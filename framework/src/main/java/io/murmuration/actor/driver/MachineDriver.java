@@ -21,6 +21,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Passes messages to a {@link Machine} and performs its effects in order. Not thread-safe. */
 public final class MachineDriver implements Port {
@@ -29,21 +30,29 @@ public final class MachineDriver implements Port {
     private final ReplicaHost host;
     private final MemoryBudget.Part memory;
     private final Executor background;
+    private final LeaderTasksDriver leading;
     /** The only field that a background job reads. */
     private volatile boolean hashCancelled;
 
-    /** Creates a driver that hashes states on its own thread. */
+    /** Creates a driver that hashes and copies states on its own thread, and has no effect handlers. */
     public MachineDriver(ReplicaId replica, Machine<?> core, MemoryBudget budget, ReplicaHost host) {
-        this(replica, core, budget, host, Runnable::run);
+        this(replica, core, budget, host, Runnable::run, null);
     }
 
     /**
      * Takes a part of the node's memory budget until {@link #stop}.
      *
-     * @param background hashes states; its threads call {@link ReplicaHost#toMachine}
+     * @param background hashes and copies states; its threads call {@link ReplicaHost#toMachine}
+     * @param effects runs the effect handlers, or null if there are none
      */
     public MachineDriver(
-            ReplicaId replica, Machine<?> core, MemoryBudget budget, ReplicaHost host, Executor background) {
+            ReplicaId replica,
+            Machine<?> core,
+            MemoryBudget budget,
+            ReplicaHost host,
+            Executor background,
+            @Nullable EffectRunner effects) {
+        this.leading = new LeaderTasksDriver(replica, core, host, background, effects);
         this.background = background;
         this.replica = replica;
         this.core = core;
@@ -54,6 +63,7 @@ public final class MachineDriver implements Port {
     /** Called once, before any message. */
     public void start() {
         perform(core.start());
+        leading.step();
     }
 
     /** Handles one message. It throws if an entry cannot be folded or the state has diverged, never for a reader. */
@@ -62,15 +72,17 @@ public final class MachineDriver implements Port {
         if (core.hasHashRequests()) {
             perform(core.expireHashRequests(host.nanos()));
         }
+        leading.step();
     }
 
     public StatusPart status() {
         return new StatusPart.OfMachine(
-                core.applied().index(), core.sessions().count(), core.hasState(), core.isPaused());
+                core.applied().index(), core.sessions().count(), core.hasState(), core.isPaused(), leading.view());
     }
 
     public void stop() {
         cancelHash();
+        leading.stop();
         memory.leave();
     }
 
@@ -79,6 +91,8 @@ public final class MachineDriver implements Port {
             return core.committed(m.entries(), m.answering());
         } else if (message instanceof MachineMessage.Slice) {
             return core.slice();
+        } else if (message instanceof MachineMessage.ForLeader m) {
+            return leading.receive(m);
         } else if (message instanceof MachineMessage.Read m) {
             return core.read(m.index(), m.reader()::read);
         } else if (message instanceof MachineMessage.Watch m) {
@@ -96,6 +110,7 @@ public final class MachineDriver implements Port {
         } else if (message instanceof SnapshotsMessage.Resume m) {
             return core.snapshotEncoded(m.index());
         } else if (message instanceof MachineMessage.Restore m) {
+            leading.stop();
             return core.restore(m.image());
         } else if (message instanceof MachineMessage.Hashed m) {
             return core.hashed(m.result());

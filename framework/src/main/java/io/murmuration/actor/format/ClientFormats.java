@@ -29,6 +29,12 @@ final class ClientFormats {
     private static final int UNENCODABLE = 3;
     private static final int SESSION_UNKNOWN = 4;
     private static final int FORGOTTEN = 5;
+    private static final int DECLINED_WITH_VALUE = 6;
+    private static final int ABORTED = 7;
+
+    /** A cause is stored as its position in this list. */
+    private static final List<Reply.Aborted.Cause> CAUSES =
+            List.of(Reply.Aborted.Cause.FOLD_THREW, Reply.Aborted.Cause.BACKLOG_FULL, Reply.Aborted.Cause.KEY_REUSED);
 
     private static final int NOT_LEADER = 1;
     private static final int OVERLOADED = 2;
@@ -48,7 +54,8 @@ final class ClientFormats {
                         Opened.class,
                         (out, it) -> out.number(it.session()),
                         in -> new Opened(in.uuid(), in.number())),
-                client("gu", Outcomes.class, ClientFormats::write, ClientFormats::outcomes),
+                client("gu", Outcomes.class, ClientFormats::write, ClientFormats::outcomes)
+                        .withNextVersionIf(message -> hasExtendedReply(message.outcomes())),
                 client(
                         "ri",
                         ReadIndex.class,
@@ -189,13 +196,43 @@ final class ClientFormats {
         return new QueryRefused(in.uuid(), in.number(), refusal(in), in.text());
     }
 
-    private static void write(BinaryOutput out, Reply reply) {
+    /** Whether a reply is a typed rejection or aborted. Those raise the version of their message or snapshot. */
+    static boolean hasExtendedReply(List<Outcome> outcomes) {
+        for (Outcome outcome : outcomes) {
+            if (outcome.reply() instanceof Reply.Aborted
+                    || (outcome.reply() instanceof Reply.Declined declined && declined.value() != null)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    static void writeAborted(BinaryOutput out, Reply.Aborted aborted) {
+        out.octet(CAUSES.indexOf(aborted.cause()));
+        out.text(aborted.why());
+    }
+
+    static Reply.Aborted aborted(BinaryInput in) {
+        int cause = in.octet();
+        if (cause >= CAUSES.size()) {
+            throw new MalformedException("The cause " + cause + " of an aborted command is unknown.");
+        }
+        return new Reply.Aborted(CAUSES.get(cause), in.text());
+    }
+
+    static void write(BinaryOutput out, Reply reply) {
         if (reply instanceof Reply.Replied replied) {
             out.octet(REPLIED);
             ModelFormat.write(out, replied.value());
         } else if (reply instanceof Reply.Declined declined) {
-            out.octet(DECLINED);
+            out.octet(declined.value() == null ? DECLINED : DECLINED_WITH_VALUE);
             out.text(declined.reason());
+            if (declined.value() != null) {
+                ModelFormat.write(out, declined.value());
+            }
+        } else if (reply instanceof Reply.Aborted aborted) {
+            out.octet(ABORTED);
+            writeAborted(out, aborted);
         } else if (reply instanceof Reply.Unencodable unencodable) {
             out.octet(UNENCODABLE);
             out.text(unencodable.why());
@@ -208,7 +245,7 @@ final class ClientFormats {
         }
     }
 
-    private static Reply reply(BinaryInput in) {
+    static Reply reply(BinaryInput in) {
         int kind = in.octet();
         return switch (kind) {
             case REPLIED -> new Reply.Replied(ModelFormat.encoded(in));
@@ -216,6 +253,8 @@ final class ClientFormats {
             case UNENCODABLE -> new Reply.Unencodable(in.text());
             case SESSION_UNKNOWN -> new Reply.SessionUnknown();
             case FORGOTTEN -> new Reply.Forgotten();
+            case DECLINED_WITH_VALUE -> new Reply.Declined(in.text(), ModelFormat.encoded(in));
+            case ABORTED -> aborted(in);
             default -> throw new MalformedException("Reply kind " + kind + " is unknown.");
         };
     }

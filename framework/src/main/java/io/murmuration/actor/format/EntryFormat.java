@@ -21,6 +21,10 @@ final class EntryFormat {
     private static final int PROPOSED = 3;
     private static final int MEMBERS_SET = 4;
     private static final int MEMBERS_SET_WITH_LEVEL = 5;
+    private static final int TICK = 6;
+    private static final int EFFECT_COMPLETED = 7;
+    private static final int RETENTION_SET = 8;
+    private static final int ABORTED = 9;
 
     private EntryFormat() {}
 
@@ -62,6 +66,20 @@ final class EntryFormat {
         return false;
     }
 
+    /** Whether an entry has a kind of {@link FeatureLevel#MANAGED_STATE}, which raises the version again. */
+    static boolean hasManagedKind(List<Entry> entries) {
+        for (Entry entry : entries) {
+            Payload payload = entry.payload();
+            if (!(payload instanceof Payload.Proposed
+                    || payload instanceof Payload.NoOp
+                    || payload instanceof Payload.OpenSession
+                    || payload instanceof Payload.MembersSet)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static boolean follows(Entry before, Entry entry) {
         return before.payload() instanceof Payload.Proposed last
                 && entry.payload() instanceof Payload.Proposed next
@@ -89,7 +107,10 @@ final class EntryFormat {
         }
         ModelFormat.write(out, entry.id());
         out.signed(entry.timeMillis());
-        Payload payload = entry.payload();
+        write(out, entry.payload());
+    }
+
+    private static void write(BinaryOutput out, Payload payload) {
         if (payload instanceof Payload.Proposed proposed) {
             out.octet(PROPOSED);
             out.number(proposed.session());
@@ -105,6 +126,20 @@ final class EntryFormat {
         } else if (payload instanceof Payload.MembersSet set) {
             out.octet(ModelFormat.hasFeatureLevel(set.members()) ? MEMBERS_SET_WITH_LEVEL : MEMBERS_SET);
             ModelFormat.writeWithLevel(out, set.members());
+        } else if (payload instanceof Payload.Tick) {
+            out.octet(TICK);
+        } else if (payload instanceof Payload.EffectCompleted completed) {
+            out.octet(EFFECT_COMPLETED);
+            out.text(completed.key());
+            out.uuid(completed.id());
+            out.optional(completed.result(), ModelFormat::write);
+        } else if (payload instanceof Payload.RetentionSet set) {
+            out.octet(RETENTION_SET);
+            ManagedStateFormat.write(out, set.retention());
+        } else if (payload instanceof Payload.Aborted aborted) {
+            out.octet(ABORTED);
+            write(out, aborted.original());
+            ClientFormats.writeAborted(out, aborted.reply());
         } else {
             throw new IllegalArgumentException("There is no binary format for the payload " + payload + ".");
         }
@@ -112,12 +147,22 @@ final class EntryFormat {
 
     private static Payload payload(BinaryInput in) {
         int kind = in.octet();
+        return kind == ABORTED
+                ? new Payload.Aborted(payload(in, in.octet()), ClientFormats.aborted(in))
+                : payload(in, kind);
+    }
+
+    private static Payload payload(BinaryInput in, int kind) {
         return switch (kind) {
             case NO_OP -> new Payload.NoOp();
             case OPEN_SESSION -> new Payload.OpenSession(in.uuid(), in.text());
             case PROPOSED -> new Payload.Proposed(in.number(), in.number(), in.number(), ModelFormat.encoded(in));
             case MEMBERS_SET, MEMBERS_SET_WITH_LEVEL ->
                 new Payload.MembersSet(ModelFormat.membersWithLevel(in, kind == MEMBERS_SET_WITH_LEVEL));
+            case TICK -> new Payload.Tick();
+            case EFFECT_COMPLETED ->
+                new Payload.EffectCompleted(in.text(), in.uuid(), in.optional(ModelFormat::encoded));
+            case RETENTION_SET -> new Payload.RetentionSet(ManagedStateFormat.retention(in));
             default -> throw new MalformedException("Payload kind " + kind + " is unknown.");
         };
     }

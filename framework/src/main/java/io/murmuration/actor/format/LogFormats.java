@@ -36,7 +36,8 @@ final class LogFormats {
         return List.of(
                 new Format<>("ae", 2, 3, AppendEntries.class, LogFormats::write, LogFormats::appendEntries)
                         .withNextVersionIf(message -> EntryFormat.hasFeatureLevel(message.entries()))
-                        .withNextVersionIf(message -> message.nonce() != Epoch.NO_NONCE),
+                        .withNextVersionIf(message -> message.nonce() != Epoch.NO_NONCE)
+                        .withNextVersionIf(message -> EntryFormat.hasManagedKind(message.entries())),
                 Format.first("am", Matched.class, LogFormats::write, LogFormats::matched),
                 Format.first("ax", Mismatched.class, LogFormats::write, LogFormats::mismatched),
                 Format.first("ao", Outdated.class, LogFormats::write, LogFormats::outdated),
@@ -93,7 +94,7 @@ final class LogFormats {
         ModelFormat.write(out, message.previous());
         EntryFormat.write(out, message.entries());
         out.number(message.commit());
-        if (message.nonce() != Epoch.NO_NONCE) {
+        if (message.nonce() != Epoch.NO_NONCE || EntryFormat.hasManagedKind(message.entries())) {
             out.fixed(message.nonce());
         }
     }

@@ -20,6 +20,7 @@ final class ModelFormat {
     private static final int DELETED = 1;
 
     private static final int HAS_PREDECESSORS = 2;
+    private static final int HAS_MACHINE_VERSION = 4;
 
     private ModelFormat() {}
 
@@ -78,9 +79,15 @@ final class ModelFormat {
         }
         if (members.featureLevel() >= FeatureLevel.LINEAGE) {
             boolean succeeds = !members.predecessors().isEmpty();
-            out.octet((members.deleted() ? DELETED : 0) | (succeeds ? HAS_PREDECESSORS : 0));
+            boolean versioned = members.machineVersion() > 0;
+            out.octet((members.deleted() ? DELETED : 0)
+                    | (succeeds ? HAS_PREDECESSORS : 0)
+                    | (versioned ? HAS_MACHINE_VERSION : 0));
             if (succeeds) {
                 write(out, members.predecessors());
+            }
+            if (versioned) {
+                out.number(members.machineVersion());
             }
         }
     }
@@ -92,11 +99,15 @@ final class ModelFormat {
         }
         Members activated = members.withFeatureLevel(featureLevel(in));
         int flags = activated.featureLevel() >= FeatureLevel.LINEAGE ? in.octet() : 0;
-        if (flags > (DELETED | HAS_PREDECESSORS)) {
+        int ofLevel = activated.featureLevel() >= FeatureLevel.MANAGED_STATE ? HAS_MACHINE_VERSION : 0;
+        if (flags > (DELETED | HAS_PREDECESSORS | ofLevel)) {
             throw new MalformedException("The flags " + flags + " of a configuration are unknown.");
         }
         Members continued = (flags & HAS_PREDECESSORS) == 0 ? activated : activated.withPredecessors(predecessors(in));
-        return (flags & DELETED) == 0 ? continued : continued.asDeleted();
+        Members versioned = (flags & HAS_MACHINE_VERSION) == 0
+                ? continued
+                : continued.withMachineVersion(Math.toIntExact(in.number()));
+        return (flags & DELETED) == 0 ? versioned : versioned.asDeleted();
     }
 
     static int featureLevel(BinaryInput in) {

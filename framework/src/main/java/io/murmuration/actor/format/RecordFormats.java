@@ -38,7 +38,8 @@ final class RecordFormats {
                                 EntriesAppended.class,
                                 (out, appended) -> EntryFormat.write(out, appended.entries()),
                                 in -> new EntriesAppended(EntryFormat.entries(in)))
-                        .withNextVersionIf(appended -> EntryFormat.hasFeatureLevel(appended.entries())),
+                        .withNextVersionIf(appended -> EntryFormat.hasFeatureLevel(appended.entries()))
+                        .withNextVersionIf(appended -> EntryFormat.hasManagedKind(appended.entries())),
                 new Format<>(
                                 "d",
                                 3,

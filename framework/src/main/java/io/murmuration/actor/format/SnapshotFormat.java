@@ -3,6 +3,7 @@ package io.murmuration.actor.format;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
@@ -24,6 +25,12 @@ public final class SnapshotFormat {
 
     /** A {@link SuccessorSnapshot}: its restore point, its entries, and the predecessor's snapshot of any version. */
     static final int SUCCESSOR = 5;
+
+    /**
+     * Written if the snapshot has {@link ManagedState}, which follows the state, or a reply that older builds cannot
+     * read. A flag before the members tells whether they have a feature level.
+     */
+    static final int WITH_MANAGED_STATE = 6;
 
     /** Like version 3, but without the leader's clock, which is taken to equal the snapshot's time. */
     private static final int WITHOUT_CLOCK = 2;
@@ -106,7 +113,8 @@ public final class SnapshotFormat {
                 in.fixed(),
                 in.list(SnapshotFormat::session),
                 in.list(SnapshotFormat::gone),
-                ModelFormat.encodedState(in));
+                ModelFormat.encodedState(in),
+                version == WITH_MANAGED_STATE ? ManagedStateFormat.read(in) : ManagedState.EMPTY);
         in.end();
         return snapshot;
     }
@@ -125,23 +133,34 @@ public final class SnapshotFormat {
 
     private static int version(BinaryInput in) {
         int version = in.readVersion();
-        if (version < WITHOUT_CLOCK || version > SUCCESSOR) {
+        if (version < WITHOUT_CLOCK || version > WITH_MANAGED_STATE) {
             throw new MalformedException("The snapshot has version " + version + ", which this build does not"
                     + " support; its newest is version "
-                    + SUCCESSOR + ". Another version of Murmuration wrote it; run the same version on all nodes.");
+                    + WITH_MANAGED_STATE
+                    + ". Another version of Murmuration wrote it; run the same version on all nodes.");
         }
         return version;
     }
 
     private static Head headAfterVersion(BinaryInput in) {
         return new Head(
-                in.uuid(), ModelFormat.entryId(in), ModelFormat.membersWithLevel(in, in.version() >= WITH_LEVEL));
+                in.uuid(),
+                ModelFormat.entryId(in),
+                ModelFormat.membersWithLevel(
+                        in, in.version() == WITH_MANAGED_STATE ? in.flag() : in.version() == WITH_LEVEL));
     }
 
     private static void write(BinaryOutput out, Snapshot snapshot) {
-        out.octet(ModelFormat.hasFeatureLevel(snapshot.members()) ? WITH_LEVEL : VERSION);
+        boolean hasLevel = ModelFormat.hasFeatureLevel(snapshot.members());
+        boolean managed = !snapshot.managed().isEmpty()
+                || snapshot.sessions().stream().anyMatch(session -> ClientFormats.hasExtendedReply(session.outcomes()));
+        int plain = hasLevel ? WITH_LEVEL : VERSION;
+        out.octet(managed ? WITH_MANAGED_STATE : plain);
         out.uuid(snapshot.group());
         ModelFormat.write(out, snapshot.last());
+        if (managed) {
+            out.flag(hasLevel);
+        }
         ModelFormat.writeWithLevel(out, snapshot.members());
         out.signed(snapshot.timeMillis());
         out.signed(snapshot.elapsedMillis());
@@ -151,6 +170,9 @@ public final class SnapshotFormat {
         out.list(snapshot.sessions(), SnapshotFormat::write);
         out.list(snapshot.gone(), SnapshotFormat::write);
         ModelFormat.write(out, snapshot.state());
+        if (managed) {
+            ManagedStateFormat.write(out, snapshot.managed());
+        }
     }
 
     private static void write(BinaryOutput out, Snapshot.Session session) {

@@ -3,6 +3,7 @@ package io.murmuration.actor.gateway;
 import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Keys;
 import io.murmuration.machine.Query;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +33,17 @@ public final class GatewayClient implements GroupClient {
     @Override
     public <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
         return submitter.ask(command, timeout);
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(String key, Command<R> command) {
+        return ask(key, command, settings.askTimeout());
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
+        Keys.requireValid(key);
+        return submitter.ask(key, command, timeout);
     }
 
     @Override

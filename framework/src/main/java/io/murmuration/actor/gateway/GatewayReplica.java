@@ -20,6 +20,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Order;
 import io.murmuration.machine.Changed;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Keys;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
@@ -106,6 +107,17 @@ public final class GatewayReplica<S> implements Replica<S> {
     @Override
     public <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
         return submitter.ask(command, timeout);
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(String key, Command<R> command) {
+        return ask(key, command, settings.askTimeout());
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
+        Keys.requireValid(key);
+        return submitter.ask(key, command, timeout);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.time.Duration;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class RequestSubmitter {
     /** Caps a timeout, because monotonic times are compared by their difference, which must not overflow. */
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
+
+    private static final String WHEN_ACTIVE = ", which is active once all members run this build and"
+            + " none holds it back with murmuration.feature-level-max.";
 
     private final String group;
     private final RequestInbox inbox;
@@ -78,6 +82,10 @@ public final class RequestSubmitter {
     record Call(long askedAt, long deadline, PendingResult outcome) {}
 
     <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
+        return ask(null, command, timeout);
+    }
+
+    <R> CompletionStage<R> ask(@Nullable String key, Command<R> command, Duration timeout) {
         long now = System.nanoTime();
         long nanos = nanos(timeout);
         require(command != null, "The command is null; pass a command object.");
@@ -93,6 +101,9 @@ public final class RequestSubmitter {
             return refuseCommand(new NotAppliedException.Unsupported(
                     "Command " + name(type) + " cannot be logged: " + unencodable.getMessage()));
         }
+        if (key != null) {
+            return proposeKeyed(key, command, encodings.exact(), now, now + nanos);
+        }
         // Choose the encoding before sending: a second attempt in another encoding would overtake later commands.
         Encoded base = encodings.base();
         if (featureLevel.getAsInt() >= FeatureLevel.TAGGED_ENCODING) {
@@ -101,16 +112,36 @@ public final class RequestSubmitter {
         if (base != null) {
             return propose(base, now, now + nanos);
         }
+        return explained(
+                propose(encodings.exact(), now, now + nanos),
+                " This value also needs feature level 1" + WHEN_ACTIVE + " Without it: " + encodings.whyNoBase());
+    }
+
+    private <R> CompletionStage<R> proposeKeyed(
+            String key, Command<R> command, Encoded encoded, long askedAt, long deadline) {
+        if (encoded.size() > settings.commandBytesMax()) {
+            return tooLarge(encoded);
+        }
+        Encoded keyed;
+        try {
+            keyed = new KeyedCommand(key, codec.fingerprint(command, encoded), encoded).wrapped();
+        } catch (Codec.CodecException unencodable) {
+            return refuseCommand(new NotAppliedException.Unsupported(unencodable.getMessage() + "."));
+        }
+        boolean active = featureLevel.getAsInt() >= FeatureLevel.MANAGED_STATE;
+        CompletionStage<R> sent = tell(new GatewayMessage.Ask(keyed, askedAt, deadline, new PendingResult()));
+        return active ? sent : explained(sent, " An idempotency key also needs feature level 3" + WHEN_ACTIVE);
+    }
+
+    /** Appends a hint if the leader refuses the command as unsupported. */
+    private static <R> CompletionStage<R> explained(CompletionStage<R> sent, String hint) {
         // Not exceptionallyCompose, which would wrap each failure in a CompletionException.
         CompletableFuture<R> result = new CompletableFuture<>();
-        this.<R>propose(encodings.exact(), now, now + nanos).whenComplete((reply, failure) -> {
+        sent.whenComplete((reply, failure) -> {
             if (failure == null) {
                 result.complete(reply);
             } else if (failure instanceof NotAppliedException.Unsupported) {
-                result.completeExceptionally(new NotAppliedException.Unsupported(failure.getMessage()
-                        + " This value also needs feature level 1, which is active once all members run this build"
-                        + " and none holds it back with murmuration.feature-level-max. Without it: "
-                        + encodings.whyNoBase()));
+                result.completeExceptionally(new NotAppliedException.Unsupported(failure.getMessage() + hint));
             } else {
                 result.completeExceptionally(failure);
             }
@@ -120,13 +151,17 @@ public final class RequestSubmitter {
 
     private <R> CompletionStage<R> propose(Encoded command, long askedAt, long deadline) {
         if (command.size() > settings.commandBytesMax()) {
-            return refuseCommand(new NotAppliedException.TooLarge(String.format(
-                    Locale.ROOT,
-                    "Command of %,d bytes exceeds murmuration.command-bytes-max (%,d); split it.",
-                    command.size(),
-                    settings.commandBytesMax())));
+            return tooLarge(command);
         }
         return tell(new GatewayMessage.Ask(command, askedAt, deadline, new PendingResult()));
+    }
+
+    private <R> CompletionStage<R> tooLarge(Encoded command) {
+        return refuseCommand(new NotAppliedException.TooLarge(String.format(
+                Locale.ROOT,
+                "Command of %,d bytes exceeds murmuration.command-bytes-max (%,d); split it.",
+                command.size(),
+                settings.commandBytesMax())));
     }
 
     /** Submits a query for another node to answer. */

@@ -8,9 +8,13 @@ import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Failure;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Translates results for callers: decodes replies, and maps failures to the public exceptions. */
 final class ResultTranslator {
+    private static final Duration BACKLOG_RETRY = Duration.ofSeconds(1);
+
     private final String group;
     private final Codec codec;
 
@@ -25,7 +29,20 @@ final class ResultTranslator {
         if (answer.reply() instanceof Reply.Replied replied) {
             decode(replied, index, caller);
         } else if (answer.reply() instanceof Reply.Declined declined) {
-            caller.fail(new NotAppliedException.Rejected(declined.reason(), index));
+            caller.fail(new NotAppliedException.Rejected(declined.reason(), index, valueOf(declined)));
+        } else if (answer.reply() instanceof Reply.Aborted aborted) {
+            caller.fail(
+                    switch (aborted.cause()) {
+                        case FOLD_THREW -> new NotAppliedException.FoldThrew(aborted.why(), index);
+                        case KEY_REUSED -> new NotAppliedException.KeyReused(aborted.why(), index);
+                        case BACKLOG_FULL -> new NotAppliedException.Overloaded(aborted.why(), BACKLOG_RETRY);
+                    });
+        } else if (answer.reply().equals(Reply.Unencodable.EVICTED)) {
+            caller.fail(new OutcomeUnknownException.ReplyLost(
+                    "The command with this key took effect at index " + index + " of group " + group + ", but its reply"
+                            + " is no longer retained. Read the state for the result,"
+                            + " or raise the limit in retainingKeys.",
+                    index));
         } else if (answer.reply() instanceof Reply.Unencodable lost) {
             caller.fail(replyLost(index, "could not be encoded on the leader: " + lost.why()));
         } else {
@@ -34,7 +51,20 @@ final class ResultTranslator {
         }
     }
 
+    /** A rejection stays one if this node cannot decode its value. */
+    private @Nullable Object valueOf(Reply.Declined declined) {
+        try {
+            return declined.value() == null ? null : codec.decode(declined.value());
+        } catch (RuntimeException undecodable) {
+            return null;
+        }
+    }
+
     private void decode(Reply.Replied replied, long index, PendingResult.Claim caller) {
+        if (replied.isVoid()) {
+            caller.complete(null);
+            return;
+        }
         Object value;
         try {
             value = codec.decode(replied.value());

@@ -66,7 +66,8 @@ record RecoveredState(
         MachineSettings settings = MachineSettings.DEFAULT
                 .withSnapshotBytes(context.settings().snapshotEveryBytes())
                 .withWatchBytes(context.settings().watchBytesMax());
-        Blueprint<S> blueprint = new Blueprint<>(context.group(), context.self(), machine, codec, settings);
+        Blueprint<S> blueprint =
+                new Blueprint<>(context.group(), context.self(), machine, codec, settings).withId(context.id());
         Machine<S> core = switch (point.state()) {
             case INITIAL ->
                 new Machine<>(

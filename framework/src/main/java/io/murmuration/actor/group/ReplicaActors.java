@@ -12,6 +12,7 @@ import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.ActorNames;
 import io.murmuration.actor.dispatch.FatalErrorGuard;
+import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.GroupDriver;
 import io.murmuration.actor.driver.ReplicaId;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -156,12 +158,18 @@ final class ReplicaActors implements GroupDriver.Host {
         Machine<?> core = state.machine(lean, context.group().machine(), context.codec());
         MachineActivity activity = new MachineActivity(System::nanoTime);
         ActorRef<MachineMessage> machine = spawn(
-                activity.of(MachineActor.create(lean, core), core),
+                activity.of(MachineActor.create(lean, core, effectRunner()), core),
                 "machine-behind",
                 DispatcherSelector.fromConfig(MachineActor.DISPATCHER));
         DispatcherSelector same = DispatcherSelector.sameAsParent();
-        ActorRef<LogMessage> log =
-                spawn(LogActor.create(lean.with(journal), context.codec(), state.withoutState()), "log-behind", same);
+        ActorRef<LogMessage> log = spawn(
+                LogActor.create(
+                        lean.with(journal),
+                        context.codec(),
+                        context.group().machine().options().needsDryRun(),
+                        state.withoutState()),
+                "log-behind",
+                same);
         ActorRef<ElectionMessage> election = spawn(ElectionActor.create(lean), ActorNames.ELECTION, same);
         refs = new ReplicaRefs(
                 election,
@@ -172,6 +180,15 @@ final class ReplicaActors implements GroupDriver.Host {
                 context.gateway(),
                 context.actor().getSelf());
         introduce(refs, state, lean, activity);
+    }
+
+    private EffectRunner effectRunner() {
+        Executor threads = context.actor()
+                .getSystem()
+                .dispatchers()
+                .lookup(DispatcherSelector.fromConfig(MachineActor.EFFECTS_DISPATCHER));
+        return new EffectRunner(
+                context.group(), context.codec(), context.settings().commandBytesMax(), threads);
     }
 
     /** An actor drops messages until it has the references, so each gets them before another can send to it. */

@@ -25,9 +25,11 @@ public final class LogActor {
      * Creates the log of a replica.
      *
      * @param codec knows the types of the group's commands
+     * @param dryRuns whether the state machine must fold each batch before the leader appends it
      * @param machineWithoutState whether the state machine waits for another node's snapshot
      */
-    public static Behavior<LogMessage> create(ReplicaContext context, Codec codec, boolean machineWithoutState) {
+    public static Behavior<LogMessage> create(
+            ReplicaContext context, Codec codec, boolean dryRuns, boolean machineWithoutState) {
         ReplicatedLog core = new ReplicatedLog(
                 context.self(),
                 new LogSettings(
@@ -42,7 +44,8 @@ public final class LogActor {
                                 codec.typeParts(),
                                 codec::featureLevel,
                                 codec::partsOf,
-                                sharedSettings(context.settings()))),
+                                sharedSettings(context.settings()),
+                                dryRuns)),
                 context.recovered());
         if (machineWithoutState) {
             core.machineWithoutState();

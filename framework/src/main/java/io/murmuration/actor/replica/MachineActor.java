@@ -2,6 +2,7 @@ package io.murmuration.actor.replica;
 
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.apply.Machine;
@@ -10,6 +11,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a replica's {@link MachineDriver}. It drops all messages before its {@link ReplicaRefs}. If it fails, the group
@@ -20,26 +22,37 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  */
 public final class MachineActor {
     public static final String DISPATCHER = "murmuration.machine-dispatcher";
+    public static final String EFFECTS_DISPATCHER = "murmuration.effects-dispatcher";
 
     private MachineActor() {}
 
-    /** Creates the state machine of a replica. The actor owns the core from then on. */
+    /** Creates the state machine of a replica without effect handlers. */
     public static Behavior<MachineMessage> create(ReplicaContext context, Machine<?> core) {
-        return Behaviors.setup(actor -> Behaviors.receive(MachineMessage.class)
+        return create(context, core, null);
+    }
+
+    /** Creates the state machine of a replica. The actor owns the core and the runner from then on. */
+    public static Behavior<MachineMessage> create(
+            ReplicaContext context, Machine<?> core, @Nullable EffectRunner effects) {
+        return Behaviors.setup(actor -> Behaviors.withTimers(timers -> Behaviors.receive(MachineMessage.class)
                 .onMessage(ReplicaRefs.class, refs -> {
                     actor.setLoggerName(MachineActor.class);
-                    ActorHost host = new ActorHost(context, refs, actor::getLog, System::nanoTime, delay -> {
-                        throw new IllegalStateException("The state machine has no timer.");
-                    });
+                    ActorHost host = new ActorHost(
+                            context,
+                            refs,
+                            actor::getLog,
+                            System::nanoTime,
+                            delay -> timers.startSingleTimer(new MachineMessage.Wake(), delay));
                     Executor hashing = actor.getSystem()
                             .dispatchers()
                             .lookup(DispatcherSelector.fromConfig(SnapshotsActor.DISPATCHER));
-                    MachineDriver driver = new MachineDriver(context.replica(), core, context.memory(), host, hashing);
+                    MachineDriver driver =
+                            new MachineDriver(context.replica(), core, context.memory(), host, hashing, effects);
                     driver.start();
                     return running(driver, core, context.recorder());
                 })
                 .onAnyMessage(early -> Behaviors.same())
-                .build());
+                .build()));
     }
 
     private static Behavior<MachineMessage> running(MachineDriver driver, Machine<?> core, GroupRecorder recorder) {

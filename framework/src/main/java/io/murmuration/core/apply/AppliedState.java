@@ -1,20 +1,26 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.OutcomeChain.Kind;
+import io.murmuration.core.apply.ReplyEncoder.CommandResult;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,30 +30,50 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the type of the state
  */
 final class AppliedState<S> {
+    /** How long a timer waits if the backlog cannot take its effects. Replay depends on it: never change it. */
+    static final long POSTPONE_MILLIS = 5_000;
+
     private final String group;
+    private final UUID groupId;
     private final StateMachine<S> machine;
     private final Codec codec;
     private final Sessions.Bounds bounds;
     private final OutcomeChain chain;
     private final WatchHistory history;
+    private final ReplyEncoder replies;
 
     private S state;
     private EntryId applied = EntryId.NONE;
     private LogTime time = LogTime.START;
     private Members members;
     private Sessions sessions;
+    private ManagedTables managed = new ManagedTables(ManagedState.EMPTY);
+    private boolean enforcesBacklog;
+    private long ticks;
+    private long fired;
+    private long exceptions;
 
-    /** A command's outcome, with a digest that is equal on all replicas that have not diverged. */
-    private record CommandResult(Reply reply, Kind kind, long digest) {}
+    /** A fold's result that has not taken effect yet. */
+    private record Folded<S>(
+            Encoded encoded,
+            Command<?> command,
+            Meta meta,
+            Applied<S, ?> result,
+            List<ManagedTables.Prepared> actions) {}
 
     /** The initial state, at index 0. */
     AppliedState(Blueprint<S> blueprint, Members base, S initial) {
         this.group = blueprint.group();
+        this.groupId = blueprint.id();
         this.machine = blueprint.machine();
         this.codec = blueprint.codec();
         this.bounds = blueprint.settings().sessions();
-        this.chain = new OutcomeChain(blueprint.shape(), blueprint.settings().epochEntries());
-        this.history = new WatchHistory(codec, blueprint.settings().watchBytes());
+        this.chain = new OutcomeChain(
+                blueprint.shape(),
+                blueprint.shapeWithActions(),
+                blueprint.settings().epochEntries());
+        this.history = new WatchHistory(codec, groupId, blueprint.settings().watchBytes());
+        this.replies = new ReplyEncoder(machine, codec, chain);
         this.state = initial;
         this.members = base;
         this.sessions = new Sessions(bounds);
@@ -61,6 +87,8 @@ final class AppliedState<S> {
         members = image.members();
         chain.restore(image.shape(), image.chain());
         history.restart(applied.index());
+        managed = new ManagedTables(image.managed());
+        history.version(managed.version);
         sessions = new Sessions(bounds, image.sessions(), image.time().elapsedMillis());
     }
 
@@ -70,7 +98,8 @@ final class AppliedState<S> {
     }
 
     Image<S> image() {
-        return new Image<>(applied, members, time, chain.shape(), chain.value(), sessions.table(), state);
+        return new Image<>(
+                applied, members, time, chain.shape(), chain.value(), sessions.table(), state, managed.copy());
     }
 
     S state() {
@@ -109,27 +138,65 @@ final class AppliedState<S> {
         return history;
     }
 
+    ManagedTables managed() {
+        return managed;
+    }
+
+    /** How many ticks this instance has applied. */
+    long ticks() {
+        return ticks;
+    }
+
+    /** How many timers this instance has fired. */
+    long fired() {
+        return fired;
+    }
+
+    /** How many commands this instance has rejected because their fold threw on the leader. */
+    long exceptions() {
+        return exceptions;
+    }
+
+    /** Makes {@link #fold} throw {@link BacklogFull} instead of exceeding the limit. Only a dry run may do that. */
+    void enforceBacklog() {
+        enforcesBacklog = true;
+    }
+
     /**
-     * Applies the next entry.
+     * Applies the next entry. If it throws, the entry can still be applied as {@link Payload.Aborted}.
      *
      * @param answers collects the replies, or null if another node sends them
-     * @throws FoldFailed if the entry cannot be applied; the replica must then stop
+     * @throws FoldFailed if the entry cannot be applied
      */
     void fold(Entry entry, @Nullable ReplyBatcher answers) {
         LogTime now = time.at(entry.timeMillis());
         sessions.at(now);
-        if (entry.payload() instanceof Payload.Proposed proposed) {
-            propose(entry.id(), now, proposed, answers);
-        } else if (entry.payload() instanceof Payload.OpenSession asked) {
+        managed.keys.at(now.elapsedMillis());
+        Payload payload = entry.payload();
+        Reply.Aborted aborted = null;
+        if (payload instanceof Payload.Aborted decision) {
+            payload = decision.original();
+            aborted = decision.reply();
+            exceptions += aborted.cause() == Cause.FOLD_THREW ? 1 : 0;
+        }
+        if (payload instanceof Payload.Proposed proposed) {
+            propose(entry.id(), now, proposed, aborted, answers);
+        } else if (payload instanceof Payload.Tick) {
+            tick(entry.id(), now, aborted);
+        } else if (payload instanceof Payload.EffectCompleted completed) {
+            complete(entry.id(), now, completed, aborted);
+        } else if (payload instanceof Payload.OpenSession asked) {
             open(entry.id(), now, asked, answers);
-        } else if (entry.payload() instanceof Payload.MembersSet set) {
-            members = set.members();
-            chain.add(entry.id(), now, Kind.MEMBERS, 0);
-        } else if (entry.payload() instanceof Payload.NoOp) {
+        } else if (payload instanceof Payload.MembersSet set) {
+            configure(entry.id(), now, set.members());
+        } else if (payload instanceof Payload.RetentionSet set) {
+            managed.keys.retain(set.retention());
+            chain.add(entry.id(), now, Kind.NO_OP, 0);
+        } else if (payload instanceof Payload.NoOp) {
             chain.add(entry.id(), now, Kind.NO_OP, 0);
         } else {
             throw new InvariantViolation("Group " + group + " cannot apply the entry " + entry.id() + " of the kind "
-                    + entry.payload().getClass().getSimpleName() + ". A committed entry is never skipped.");
+                    + payload.getClass().getSimpleName() + ". A committed entry is never skipped.");
         }
         time = now;
         applied = entry.id();
@@ -144,13 +211,19 @@ final class AppliedState<S> {
         }
     }
 
-    private void propose(EntryId id, LogTime now, Payload.Proposed proposed, @Nullable ReplyBatcher answers) {
+    private void propose(
+            EntryId id,
+            LogTime now,
+            Payload.Proposed proposed,
+            Reply.@Nullable Aborted aborted,
+            @Nullable ReplyBatcher answers) {
         Outcome outcome = sessions.answered(proposed);
         if (outcome == null) {
-            CommandResult executed = applyCommand(id, now, proposed, answers);
-            outcome = new Outcome(proposed.serial(), id.index(), executed.reply());
+            KeyedCommand keyed = KeyedCommand.of(proposed.command());
+            outcome = keyed == null
+                    ? new Outcome(proposed.serial(), id.index(), run(id, now, proposed.command(), aborted, answers))
+                    : runOnce(id, now, proposed.serial(), keyed, aborted, answers);
             sessions.remember(proposed.session(), outcome);
-            chain.add(id, now, executed.kind(), executed.digest());
         } else {
             chain.add(id, now, Kind.answered(outcome.reply()), 0);
         }
@@ -160,85 +233,129 @@ final class AppliedState<S> {
         }
     }
 
-    private CommandResult applyCommand(
-            EntryId id, LogTime now, Payload.Proposed proposed, @Nullable ReplyBatcher answers) {
-        Meta meta = now.meta(id.index(), id.term());
-        Command<?> command = decode(proposed, meta);
-        String name = command.getClass().getName();
-        Applied<S, ?> result;
+    private Outcome runOnce(
+            EntryId id,
+            LogTime now,
+            long serial,
+            KeyedCommand keyed,
+            Reply.@Nullable Aborted aborted,
+            @Nullable ReplyBatcher answers) {
+        ManagedState.Key used = managed.keys.get(keyed.key());
+        if (used == null) {
+            Reply reply = run(id, now, keyed.command(), aborted, answers);
+            // A full backlog is temporary, so the key stays free for the retry.
+            if (aborted == null || aborted.cause() != Cause.BACKLOG_FULL) {
+                managed.keys.add(
+                        new ManagedState.Key(keyed.key(), keyed.fingerprint(), id.index(), now.elapsedMillis(), reply));
+            }
+            return new Outcome(serial, id.index(), reply);
+        }
+        if (used.fingerprint() != keyed.fingerprint()) {
+            chain.add(id, now, Kind.ABORTED, 0);
+            return new Outcome(serial, id.index(), ReplyLimits.keyReused(used.index()));
+        }
+        chain.add(id, now, Kind.REMEMBERED, 0);
+        return new Outcome(serial, used.index(), used.reply());
+    }
+
+    private Reply run(
+            EntryId id, LogTime now, Encoded command, Reply.@Nullable Aborted aborted, @Nullable ReplyBatcher answers) {
+        if (aborted != null) {
+            chain.add(id, now, Kind.ABORTED, 0);
+            return aborted;
+        }
+        return commit(id, now, admitted(folded(id, now, command)), answers);
+    }
+
+    private void tick(EntryId id, LogTime now, Reply.@Nullable Aborted aborted) {
+        ManagedState.Timer timer = managed.timers.first();
+        if (timer == null || timer.dueMillis() > now.elapsedMillis()) {
+            chain.add(id, now, Kind.NO_OP, 0);
+        } else if (aborted == null) {
+            Folded<S> folded = admitted(folded(id, now, timer.command()));
+            managed.timers.cancel(timer.key());
+            commit(id, now, folded, null);
+            fired++;
+        } else {
+            managed.timers.cancel(timer.key());
+            if (aborted.cause() == Cause.BACKLOG_FULL) {
+                managed.timers.schedule(timer.key(), now.elapsedMillis() + POSTPONE_MILLIS, timer.command());
+            }
+            chain.add(id, now, Kind.ABORTED, 0);
+        }
+        ticks++;
+    }
+
+    /** A result may emit into a full backlog, because refusing it would keep its own effect there. */
+    private void complete(EntryId id, LogTime now, Payload.EffectCompleted completed, Reply.@Nullable Aborted aborted) {
+        ManagedState.Effect first = managed.effects.first(completed.key());
+        if (first == null || !first.id().equals(completed.id())) {
+            chain.add(id, now, Kind.NO_OP, 0);
+        } else if (completed.result() == null || aborted != null) {
+            managed.effects.removeFirst(completed.key());
+            chain.add(id, now, Kind.EFFECT_COMPLETED, 0);
+        } else {
+            Folded<S> folded = folded(id, now, completed.result());
+            managed.effects.removeFirst(completed.key());
+            commit(id, now, folded, null);
+        }
+    }
+
+    /** The version never falls, although the configuration of a restored group starts again at 0. */
+    private void configure(EntryId id, LogTime now, Members next) {
+        int from = managed.version;
+        Encoded upgrade = next.machineVersion() > from
+                ? MachineVersions.upgrade(group, id.index(), machine, codec, from, next.machineVersion())
+                : null;
+        if (next.machineVersion() > from) {
+            managed.version = next.machineVersion();
+            history.version(managed.version);
+        }
+        if (upgrade == null) {
+            chain.add(id, now, Kind.MEMBERS, 0);
+        } else {
+            commit(id, now, folded(id, now, upgrade), null);
+        }
+        members = next;
+    }
+
+    /** Runs a command's fold, and changes nothing. */
+    private Folded<S> folded(EntryId id, LogTime now, Encoded encoded) {
+        Meta meta = now.meta(id.index(), id.term(), groupId, managed.version);
+        Command<?> command = decode(encoded, meta);
         try {
-            result = machine.apply(state, command, meta);
+            Applied<S, ?> result = machine.apply(state, command, meta);
+            return new Folded<>(encoded, command, meta, result, ManagedTables.prepare(result.actions(), codec, chain));
         } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
             throw fatal; // ends the process
         } catch (Throwable thrown) { // includes the checked exceptions of Kotlin, Scala and Lombok, and other Errors
-            throw new FoldFailed(group, meta.index(), name, "could not be folded", thrown);
+            throw FoldFailed.threw(group, meta.index(), command.getClass().getName(), thrown);
         }
-        state = result.state();
-        CommandResult executed = outcome(result, name, meta, answers);
-        history.add(id, now, proposed.command(), executed.reply());
-        return executed;
     }
 
-    private CommandResult outcome(Applied<S, ?> result, String name, Meta meta, @Nullable ReplyBatcher answers) {
-        if (result.reason() != null) {
-            return withoutDigest(ReplyLimits.declined(result.reason()));
+    private Folded<S> admitted(Folded<S> folded) {
+        String why = enforcesBacklog
+                ? managed.whyFull(folded.actions(), machine.options().backlog())
+                : null;
+        if (why != null) {
+            throw new BacklogFull(why);
         }
-        if (result.reply() == null) {
-            // A lookup of a missing key easily returns null. That must not stop every replica permanently.
-            Reply.Unencodable none = ReplyLimits.none(name);
-            if (answers != null) {
-                answers.lost(meta.index(), name, new NullPointerException(none.why()));
-            }
-            return withoutDigest(none);
-        }
+        return folded;
+    }
+
+    private Reply commit(EntryId id, LogTime now, Folded<S> folded, @Nullable ReplyBatcher answers) {
+        state = folded.result().state();
+        CommandResult executed = replies.outcome(folded.command(), folded.result(), folded.meta(), answers);
+        history.add(id, now, folded.encoded(), executed.reply());
+        chain.add(id, now, executed.kind(), executed.digest());
+        managed.perform(folded.actions(), folded.meta(), chain);
+        return executed.reply();
+    }
+
+    private Command<?> decode(Encoded encoded, Meta meta) {
+        String manifest = encoded.manifest();
         try {
-            return encoded(result.reply(), name, meta, answers);
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
-            if (answers != null) {
-                answers.lost(meta.index(), name, thrown);
-            }
-            return withoutDigest(ReplyLimits.unencodable(name, ""));
-        }
-    }
-
-    /**
-     * A reply that fails verification is hashed like one that passes. The verdict may depend on the order of a hash
-     * collection, which differs between replicas that have not diverged.
-     */
-    private CommandResult encoded(Object value, String command, Meta meta, @Nullable ReplyBatcher answers) {
-        try {
-            return hashed(value, codec.encode(value), command);
-        } catch (Codec.CodecException e) {
-            Encoded refused = e.refused();
-            if (refused == null) {
-                throw e;
-            }
-            CommandResult unverified = hashed(value, refused, command);
-            if (answers != null) {
-                answers.lost(meta.index(), command, e);
-            }
-            return new CommandResult(
-                    ReplyLimits.unencodable(command, e.path()), unverified.kind(), unverified.digest());
-        }
-    }
-
-    private CommandResult hashed(Object value, Encoded encoded, String command) {
-        Reply reply = ReplyLimits.replied(encoded, command);
-        return reply instanceof Reply.Unencodable tooLarge
-                ? withoutDigest(tooLarge)
-                : new CommandResult(
-                        reply, Kind.REPLIED, chain.digest(encoded.manifest(), codec.canonical(value, encoded)));
-    }
-
-    /** Hashes only the kind of outcome, because an application may reword its rejections between versions. */
-    private static CommandResult withoutDigest(Reply reply) {
-        return new CommandResult(reply, Kind.carriedOut(reply), 0);
-    }
-
-    private Command<?> decode(Payload.Proposed proposed, Meta meta) {
-        String manifest = proposed.command().manifest();
-        try {
-            if (codec.decode(proposed.command()) instanceof Command<?> command) {
+            if (codec.decode(encoded) instanceof Command<?> command) {
                 return command;
             }
         } catch (OutOfMemoryError | InternalError | UnknownError fatal) {

@@ -15,10 +15,11 @@ import java.util.UUID;
  * @param settings the Machine's limits
  * @param shape the fingerprint of this node's reply encoding ({@link Codec#replyShape}); only Machines of the same
  *     shape are compared
+ * @param id the group's id, from which {@link io.murmuration.machine.Meta#id()} is derived
  * @param <S> the type of the state
  */
 public record Blueprint<S>(
-        String group, Peer self, StateMachine<S> machine, Codec codec, MachineSettings settings, long shape) {
+        String group, Peer self, StateMachine<S> machine, Codec codec, MachineSettings settings, long shape, UUID id) {
     private static final Peer NO_PEER = new Peer("", new UUID(0, 0));
 
     /** Checks that there is a shape. */
@@ -27,6 +28,12 @@ public record Blueprint<S>(
             throw new IllegalArgumentException(
                     "The reply shape of group " + group + " is 0, which is reserved. Use any other number.");
         }
+    }
+
+    /** Creates a blueprint whose group id is zero. */
+    public Blueprint(
+            String group, Peer self, StateMachine<S> machine, Codec codec, MachineSettings settings, long shape) {
+        this(group, self, machine, codec, settings, shape, new UUID(0, 0));
     }
 
     /**
@@ -40,6 +47,21 @@ public record Blueprint<S>(
      */
     public Blueprint(String group, Peer self, StateMachine<S> machine, Codec codec, MachineSettings settings) {
         this(group, self, machine, codec, settings, codec.replyShape());
+    }
+
+    /** {@return a copy for the group with this id} */
+    public Blueprint<S> withId(UUID other) {
+        return new Blueprint<>(group, self, machine, codec, settings, shape, other);
+    }
+
+    /** The shape of an outcome hash that covers timers or effects; never 0. */
+    long shapeWithActions() {
+        return (31 * shape + codec.actionShape()) | 1;
+    }
+
+    /** The blueprint of the copy on which the leader does dry runs. It has no observers and no watchers. */
+    Blueprint<S> forDryRuns() {
+        return new Blueprint<>(group, self, machine.unobserved(), codec, settings.withWatchBytes(0), shape, id);
     }
 
     /** A standalone Machine for tools and tests. It belongs to no group, so its outcomes are never compared. */

@@ -36,6 +36,7 @@ final class DivergenceDetector {
     private final String group;
     private final Peer self;
     private final long shape;
+    private final long shapeWithActions;
     private final long epochEntries;
     private final NavigableMap<Long, Round> rounds = new TreeMap<>();
     private long reached;
@@ -59,6 +60,7 @@ final class DivergenceDetector {
         this.group = blueprint.group();
         this.self = blueprint.self();
         this.shape = blueprint.shape();
+        this.shapeWithActions = blueprint.shapeWithActions();
         this.epochEntries = blueprint.settings().epochEntries();
     }
 
@@ -104,7 +106,8 @@ final class DivergenceDetector {
     Diverged reported(Peer from, OutcomeHash hash, List<Effect> out) {
         long index = hash.index();
         Round round = rounds.get(index);
-        if (hash.shape() != shape || from.equals(self) || (round == null && !makeRoom(index))) {
+        boolean comparable = hash.shape() == shape || hash.shape() == shapeWithActions;
+        if (!comparable || from.equals(self) || (round == null && !makeRoom(index))) {
             return null;
         }
         if (round == null) {

@@ -12,6 +12,7 @@ public final class FoldFailed extends RuntimeException {
     private final String group;
     private final long index;
     private final String command;
+    private boolean foldThrew;
 
     /**
      * Creates the exception.
@@ -34,7 +35,19 @@ public final class FoldFailed extends RuntimeException {
         this.command = command;
     }
 
-    private static String describe(Throwable cause) {
+    /** Creates the exception for a fold that threw, or returned an action that cannot be encoded. */
+    static FoldFailed threw(String group, long index, String command, Throwable cause) {
+        FoldFailed failure = new FoldFailed(group, index, command, "could not be folded", cause);
+        failure.foldThrew = true;
+        return failure;
+    }
+
+    /** {@return whether the command was decoded, and its fold failed} */
+    public boolean foldThrew() {
+        return foldThrew;
+    }
+
+    static String describe(Throwable cause) {
         String text = cause instanceof Codec.CodecException ? String.valueOf(cause.getMessage()) : cause.toString();
         return text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
     }

@@ -6,6 +6,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.Verification;
@@ -15,7 +16,8 @@ import java.util.UUID;
 
 /**
  * The complete, decoded state of a {@link Machine} between two entries (§7, thesis 5.1). Taking an image copies the
- * session table and only references the application's state, so entries can be applied while another thread encodes it.
+ * tables of sessions and managed state, and only references the application's state, so entries can be applied while
+ * another thread encodes it.
  *
  * @param last the last entry that is included
  * @param members the configuration at that index
@@ -24,14 +26,33 @@ import java.util.UUID;
  * @param chain the chained hash of the outcomes from the start of the hash epoch up to that index
  * @param sessions the sessions and their cached replies
  * @param state the user's state; if it is mutable, valid only until the next entry is applied
+ * @param managed the timers, effects, idempotency keys and machine version
  * @param <S> the type of the state
  */
 public record Image<S>(
-        EntryId last, Members members, LogTime time, long shape, long chain, Sessions.Table sessions, S state) {
+        EntryId last,
+        Members members,
+        LogTime time,
+        long shape,
+        long chain,
+        Sessions.Table sessions,
+        S state,
+        ManagedState managed) {
     /** Rejects null components. */
     public Image {
         Objects.requireNonNull(last);
         Objects.requireNonNull(state);
+    }
+
+    /** Creates an image without managed state. */
+    public Image(
+            EntryId last, Members members, LogTime time, long shape, long chain, Sessions.Table sessions, S state) {
+        this(last, members, time, shape, chain, sessions, state, ManagedState.EMPTY);
+    }
+
+    /** {@return the same image with another instance of the state} */
+    Image<Object> withState(Object copy) {
+        return new Image<>(last, members, time, shape, chain, sessions, copy, managed);
     }
 
     /**
@@ -79,7 +100,8 @@ public record Image<S>(
                 chain,
                 open,
                 sessions.gone(),
-                encoded);
+                encoded,
+                managed);
     }
 
     /** Replies are sent in the tagged encoding at any level, but stored in it only once it is active. */
@@ -119,6 +141,7 @@ public record Image<S>(
                 snapshot.shape(),
                 snapshot.chain(),
                 new Sessions.Table(snapshot.sessions(), snapshot.gone()),
-                codec.decodeState(snapshot.state()));
+                codec.decodeState(snapshot.state()),
+                snapshot.managed());
     }
 }

@@ -3,6 +3,7 @@ package io.murmuration.core.apply;
 import io.murmuration.machine.Meta;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
 
 /**
  * The time derived from the log's timestamps, which is the same on every node and in every replay. It never runs
@@ -50,8 +51,13 @@ public record LogTime(long millis, long elapsedMillis, long clockMillis) {
         return new LogTime(later, elapsedMillis + Math.min(clock - clockMillis, STEP_MILLIS_MAX), clock);
     }
 
+    /** Builds the metadata of an entry of a group, at a machine version. */
+    public Meta meta(long index, long term, UUID group, int version) {
+        return new Meta(index, term, Instant.ofEpochMilli(millis), Duration.ofMillis(elapsedMillis), group, version);
+    }
+
     /**
-     * Builds the metadata that a fold receives for an entry at this time.
+     * Builds the metadata of an entry at this time, outside any group.
      *
      * @param index the entry's index
      * @param term the entry's term

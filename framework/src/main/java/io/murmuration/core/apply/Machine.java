@@ -6,6 +6,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.machine.StateMachine;
@@ -33,6 +34,7 @@ public final class Machine<S> {
     private static final long NOT_PAUSED = -1;
 
     private final String group;
+    private final Blueprint<S> blueprint;
     private final long hashEvery;
     private final AppliedState<S> appliedState;
     private final SnapshotTrigger trigger;
@@ -46,6 +48,8 @@ public final class Machine<S> {
     private boolean continues;
     /** The index of the snapshot for which folding is paused, or {@link #NOT_PAUSED}. */
     private long pausedAt = NOT_PAUSED;
+
+    private boolean copying;
 
     private long readsFrom;
 
@@ -82,6 +86,7 @@ public final class Machine<S> {
      * @param initial the state before the first command
      */
     public Machine(Blueprint<S> blueprint, Members base, S initial) {
+        this.blueprint = blueprint;
         group = blueprint.group();
         hashEvery = blueprint.settings().hashEvery();
         appliedState = new AppliedState<>(blueprint, base, initial);
@@ -338,9 +343,15 @@ public final class Machine<S> {
         return effects;
     }
 
-    /** {@return whether folding waits for a snapshot or a hash of a mutable state} */
+    /** Pauses folding while the state is copied for dry runs, or resumes it. */
+    List<Effect> pauseForCopy(boolean pause) {
+        copying = pause;
+        return resume(new ArrayList<>(0));
+    }
+
+    /** {@return whether folding waits for a snapshot or a hash of a mutable state, or for a copy of the state} */
     public boolean isPaused() {
-        return pausedAt != NOT_PAUSED || captures.pause();
+        return pausedAt != NOT_PAUSED || captures.pause() || copying;
     }
 
     /**
@@ -452,6 +463,19 @@ public final class Machine<S> {
      */
     public Sessions sessions() {
         return appliedState.sessions();
+    }
+
+    /** {@return a copy of the timers, effects and idempotency keys at {@link #applied}; takes linear time} */
+    public ManagedState managed() {
+        return appliedState.managed().copy();
+    }
+
+    AppliedState<S> appliedState() {
+        return appliedState;
+    }
+
+    Blueprint<S> blueprint() {
+        return blueprint;
     }
 
     /** If an entry fails, the entries before it remain applied and their clients are answered. */

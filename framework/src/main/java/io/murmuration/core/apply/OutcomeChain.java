@@ -23,7 +23,9 @@ final class OutcomeChain {
         UNENCODABLE(6),
         REMEMBERED(7),
         FORGOTTEN(8),
-        SESSION_UNKNOWN(9);
+        SESSION_UNKNOWN(9),
+        ABORTED(10),
+        EFFECT_COMPLETED(11);
 
         private final long number;
 
@@ -51,10 +53,16 @@ final class OutcomeChain {
     /** The shape of a hash that was computed under no shape or several. Such a hash is never compared. */
     static final long MIXED = 0;
 
+    /** Stand for a cancellation and an effect in {@link #addAction}, where a timer has its due time. */
+    static final long CANCELLED = -1;
+
+    static final long EMITTED = -2;
+
     private static final long START = 0;
 
     private final CRC32C crc = new CRC32C();
     private final long own;
+    private final long ownWithActions;
     private final long epochEntries;
 
     private long made;
@@ -64,9 +72,11 @@ final class OutcomeChain {
      * A chain at index 0.
      *
      * @param shape this node's reply shape
+     * @param shapeWithActions the shape of a chain that includes an action in its epoch
      * @param epochEntries the length of an epoch, the same on all nodes
      */
-    OutcomeChain(long shape, long epochEntries) {
+    OutcomeChain(long shape, long shapeWithActions, long epochEntries) {
+        this.ownWithActions = shapeWithActions;
         this.own = shape;
         this.epochEntries = epochEntries;
         this.made = shape;
@@ -74,7 +84,7 @@ final class OutcomeChain {
 
     /** Continues from a snapshot's hash. If its shape differs, the chain is mixed for the rest of the epoch. */
     void restore(long shape, long chain) {
-        made = shape == own ? own : MIXED;
+        made = shape == own || shape == ownWithActions ? shape : MIXED;
         value = chain;
     }
 
@@ -106,6 +116,14 @@ final class OutcomeChain {
         hash = mix(hash, time.elapsedMillis());
         hash = mix(hash, kind.number);
         value = mix(hash, digest);
+    }
+
+    /**
+     * Adds an action of the last entry. From here on, the chain also depends on how commands and effects are encoded.
+     */
+    void addAction(String key, long kindOrDue, long digest) {
+        made = made == own ? ownWithActions : made;
+        value = mix(mix(mix(value, key.hashCode()), kindOrDue), digest);
     }
 
     /** A digest of a reply: its type, and its bytes in canonical form. */

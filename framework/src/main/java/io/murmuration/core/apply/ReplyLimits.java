@@ -2,6 +2,7 @@ package io.murmuration.core.apply;
 
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the replies that sessions cache, and limits their size. Cached replies are replicated state, so the limits are
@@ -40,9 +41,20 @@ final class ReplyLimits {
                 + "; reply with a value, such as an Optional, or reject the command.");
     }
 
-    static Reply.Declined declined(String reason) {
-        return new Reply.Declined(
-                reason.length() <= REASON_CHARS_MAX ? reason : reason.substring(0, REASON_CHARS_MAX) + "...");
+    /** Drops a value that is too large. */
+    static Reply.Declined declined(String reason, @Nullable Encoded value) {
+        return new Reply.Declined(truncated(reason), value == null || value.size() > REPLY_BYTES_MAX ? null : value);
+    }
+
+    static Reply.Aborted keyReused(long index) {
+        return new Reply.Aborted(
+                Reply.Aborted.Cause.KEY_REUSED,
+                "Its idempotency key was used for a different command, at index " + index
+                        + ". Use a new key for each new request.");
+    }
+
+    static String truncated(String reason) {
+        return reason.length() <= REASON_CHARS_MAX ? reason : reason.substring(0, REASON_CHARS_MAX) + "...";
     }
 
     /** The approximate size, as counted against memory and message limits. */
@@ -51,7 +63,11 @@ final class ReplyLimits {
             return replied.value().size();
         }
         if (reply instanceof Reply.Declined declined) {
-            return 2 * declined.reason().length();
+            return 2 * declined.reason().length()
+                    + (declined.value() == null ? 0 : declined.value().size());
+        }
+        if (reply instanceof Reply.Aborted aborted) {
+            return 2 * aborted.why().length();
         }
         if (reply instanceof Reply.Unencodable unencodable) {
             return 2 * unencodable.why().length();

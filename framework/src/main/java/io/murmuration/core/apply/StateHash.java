@@ -3,7 +3,9 @@ package io.murmuration.core.apply;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Digest;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
@@ -31,6 +33,9 @@ final class StateHash {
         hash.position(image.last(), image.time());
         hash.members(image.members());
         hash.sessions(image.sessions());
+        if (!image.managed().isEmpty()) {
+            hash.managed(image.managed(), codec, cancelled);
+        }
         hash.digest.bytes(codec.hashState(image.state(), cancelled));
         return HexFormat.of().formatHex(hash.digest.finish(), 0, HASH_BYTES);
     }
@@ -48,6 +53,39 @@ final class StateHash {
         digest.number(members.orders().size());
         members.orders().forEach(order -> digest.uuid(order.life()).number(order.number()));
         digest.number(members.featureLevel()).number(members.deleted() ? 1 : 0);
+        if (members.machineVersion() > 0) {
+            digest.number(members.machineVersion());
+        }
+    }
+
+    private void managed(ManagedState managed, Codec codec, BooleanSupplier cancelled) {
+        digest.number(managed.version())
+                .number(managed.retention().millis())
+                .number(managed.retention().bytes());
+        digest.number(managed.timers().size());
+        for (ManagedState.Timer timer : managed.timers()) {
+            digest.text(timer.key()).number(timer.dueMillis());
+            value(timer.command(), codec, cancelled);
+        }
+        digest.number(managed.effects().size());
+        for (ManagedState.Effect effect : managed.effects()) {
+            digest.text(effect.key()).uuid(effect.id()).number(effect.index()).number(effect.timeMillis());
+            value(effect.value(), codec, cancelled);
+        }
+        digest.number(managed.keys().size());
+        for (ManagedState.Key key : managed.keys()) {
+            digest.text(key.key()).number(key.fingerprint()).number(key.index()).number(key.elapsedMillis());
+        }
+    }
+
+    /** Encodes the value again, because an earlier version of the application may have written the stored bytes. */
+    private void value(Encoded stored, Codec codec, BooleanSupplier cancelled) {
+        if (cancelled.getAsBoolean()) {
+            throw new Codec.CodecException("the comparison was cancelled.", null);
+        }
+        Object value = codec.decode(stored);
+        Encoded current = codec.encode(value);
+        digest.text(current.manifest()).bytes(codec.canonical(value, current));
     }
 
     private void sessions(Sessions.Table table) {

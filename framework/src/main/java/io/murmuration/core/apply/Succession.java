@@ -5,6 +5,8 @@ import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.SuccessorSnapshot;
+import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the first state of a restored or recovered group from its predecessor's snapshot and log. */
@@ -30,7 +32,10 @@ public final class Succession {
             @Nullable Image<?> previous,
             SuccessorSnapshot snapshot,
             Members founded) {
-        AppliedState<S> state = new AppliedState<>(blueprint, Members.NONE, initial);
+        // The entries keep the ids that they had in the predecessor, whose effects may have been delivered.
+        List<UUID> predecessors = snapshot.start().predecessors().groups();
+        UUID logged = predecessors.isEmpty() ? blueprint.id() : predecessors.get(predecessors.size() - 1);
+        AppliedState<S> state = new AppliedState<>(blueprint.withId(logged), Members.NONE, initial);
         if (previous != null) {
             state.restore(previous);
         }
@@ -49,6 +54,7 @@ public final class Succession {
                 blueprint.shape(),
                 0,
                 Sessions.Table.EMPTY,
-                state.state());
+                state.state(),
+                state.managed().copy());
     }
 }

@@ -10,6 +10,8 @@ import io.murmuration.machine.Meta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +29,13 @@ final class WatchHistory {
     private static final int LEAST = 256 << 10;
     private static final int FIRST_CAPACITY = 64;
     private static final Encoded NO_VALUE = new Encoded(0, "", new byte[0]);
-    /** The longs per command: index, term, time, elapsed time, size, position, two serializers, two lengths. */
+    /**
+     * The longs per command: index, term, time, elapsed time, version and size, position, two serializers, two lengths.
+     */
     private static final int NUMBERS = 8;
 
     private final Codec codec;
+    private final UUID group;
     private final long settingsMax;
     private long bytesMax;
     private final PagedBuffer pages = new PagedBuffer();
@@ -47,14 +52,17 @@ final class WatchHistory {
     private long origin;
     private long oldest = 1;
     private long newest;
+    private int version;
 
     /**
      * A history that begins with index 1.
      *
      * @param codec decodes commands and replies on demand
+     * @param group the group's id
      * @param bytesMax the size limit; 0 to keep nothing
      */
-    WatchHistory(Codec codec, long bytesMax) {
+    WatchHistory(Codec codec, UUID group, long bytesMax) {
+        this.group = group;
         this.codec = codec;
         this.settingsMax = bytesMax;
         this.bytesMax = bytesMax;
@@ -71,6 +79,11 @@ final class WatchHistory {
         if (enough <= commands.length / 4) {
             resize(enough);
         }
+    }
+
+    /** Sets the machine version of the commands that follow. */
+    void version(int active) {
+        version = active;
     }
 
     /** Clears the history, because the state was restored from a snapshot at this index. */
@@ -113,7 +126,7 @@ final class WatchHistory {
         numbers[first + 1] = id.term();
         numbers[first + 2] = time.millis();
         numbers[first + 3] = time.elapsedMillis();
-        numbers[first + 4] = size;
+        numbers[first + 4] = pair(version, size);
         numbers[first + 5] = pages.add(command.bytes(), value.bytes());
         numbers[first + 6] = pair(command.serializer(), value.serializer());
         numbers[first + 7] = pair(command.bytes().length, value.bytes().length);
@@ -187,13 +200,14 @@ final class WatchHistory {
     }
 
     private long sizeAt(int place) {
-        return numbers[NUMBERS * slot(place) + 4];
+        return (int) numbers[NUMBERS * slot(place) + 4];
     }
 
     private Changed at(int place) {
         int at = slot(place);
         int first = NUMBERS * at;
-        Meta meta = new LogTime(numbers[first + 2], numbers[first + 3]).meta(numbers[first], numbers[first + 1]);
+        Meta meta = new LogTime(numbers[first + 2], numbers[first + 3])
+                .meta(numbers[first], numbers[first + 1], group, (int) (numbers[first + 4] >>> Integer.SIZE));
         long serializers = numbers[first + 6];
         long lengths = numbers[first + 7];
         byte[] command = pages.get(numbers[first + 5], 0, ofCommand(lengths));
@@ -211,6 +225,9 @@ final class WatchHistory {
     }
 
     private Changed.Outcome replied(Encoded value) {
+        if (new Reply.Replied(value).isVoid()) {
+            return new Changed.Replied(Optional.empty());
+        }
         try {
             return new Changed.Replied(codec.decode(value));
         } catch (Codec.CodecException undecodable) {

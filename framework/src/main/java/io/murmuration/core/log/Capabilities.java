@@ -16,13 +16,15 @@ import java.util.function.ToIntFunction;
  * @param levelOf the feature level that a command's encoding needs
  * @param partsOf see {@link Codec#partsOf}
  * @param sharedSettings the settings that must be equal on all members, by key
+ * @param dryRuns whether the Machine must fold each batch before the leader appends it
  */
 public record Capabilities(
         int featureLevel,
         Set<String> typeParts,
         ToIntFunction<Encoded> levelOf,
         Function<Encoded, Set<String>> partsOf,
-        Map<String, String> sharedSettings) {
+        Map<String, String> sharedSettings,
+        boolean dryRuns) {
 
     /** Never activates a feature level, and identifies a command by its manifest alone. */
     public static final Capabilities NONE = new Capabilities(
@@ -32,5 +34,15 @@ public record Capabilities(
     public Capabilities {
         typeParts = Set.copyOf(typeParts);
         sharedSettings = Map.copyOf(sharedSettings);
+    }
+
+    /** Creates the capabilities of a state machine without options. */
+    public Capabilities(
+            int featureLevel,
+            Set<String> typeParts,
+            ToIntFunction<Encoded> levelOf,
+            Function<Encoded, Set<String>> partsOf,
+            Map<String, String> sharedSettings) {
+        this(featureLevel, typeParts, levelOf, partsOf, sharedSettings, false);
     }
 }

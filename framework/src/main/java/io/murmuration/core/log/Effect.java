@@ -1,12 +1,14 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.StoreRecord;
@@ -352,6 +354,44 @@ public sealed interface Effect {
         @Override
         public void to(Port port) {
             port.deleted(this);
+        }
+    }
+
+    /**
+     * Tells the Machine whether this node leads.
+     *
+     * @param term the term that it leads, or 0
+     */
+    record Leads(long term) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.leads(this);
+        }
+    }
+
+    /**
+     * Asks the Machine for a dry run.
+     *
+     * @param request the entries
+     */
+    record RunDry(DryRun request) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.runDry(this);
+        }
+    }
+
+    /**
+     * Returns entries that the Machine has requested.
+     *
+     * @param term the term of the request
+     * @param payloads the entries that were not queued
+     * @param why the reason, as a clause
+     */
+    record NotAppended(long term, List<Payload> payloads, String why) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.notAppended(this);
         }
     }
 }

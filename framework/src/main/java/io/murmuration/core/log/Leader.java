@@ -9,6 +9,7 @@ import io.murmuration.core.model.ClientRpc.ReadRefused;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Refused;
 import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -16,12 +17,14 @@ import io.murmuration.core.model.Epoch;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.HandOverStep;
+import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.LogRpc.Mismatched;
 import io.murmuration.core.model.LogRpc.TypesKnown;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Order;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Payload.MembersSet;
 import io.murmuration.core.model.Payload.NoOp;
 import io.murmuration.core.model.Peer;
@@ -33,7 +36,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,7 @@ final class Leader {
     private final ArrayList<Read> reads = new ArrayList<>();
     private final MembershipCoordinator coordinator;
     private final FeatureActivation activation;
+    private final DryRunGate dryRun = new DryRunGate();
     /** A reading of both clocks, from which configuration entries get their timestamps. */
     private Moment clocks;
     /** When the next snapshot may be requested. */
@@ -115,7 +118,9 @@ final class Leader {
     }
 
     void propose(String node, Propose proposed, Moment at) {
-        proposals.dropAbandoned(proposed);
+        if (!dryRun.isWaiting()) {
+            proposals.dropAbandoned(proposed);
+        }
         boolean early = awaitsActivation(proposed, at.nanos());
         Propose message = early ? proposed : known(node, proposed, at.nanos());
         if (early || overloaded(Proposals.size(message), at)) {
@@ -131,23 +136,29 @@ final class Leader {
     /** The sender retries such a message, so a new group accepts commands that arrive before its activation. */
     private boolean awaitsActivation(Propose message, long now) {
         return state.members().featureLevel() < state.settings().capabilities().featureLevel()
-                && !message.proposals().stream().allMatch(each -> isActive(each.command()))
+                && (state.settings().capabilities().dryRuns()
+                        || !message.proposals().stream().allMatch(each -> isActive(each.command())))
                 && activation.isExpected(now);
     }
 
     private boolean isActive(Encoded command) {
-        return state.settings().capabilities().levelOf().applyAsInt(command)
-                <= state.members().featureLevel();
+        int needed = KeyedCommand.isKeyed(command)
+                ? FeatureLevel.MANAGED_STATE
+                : state.settings().capabilities().levelOf().applyAsInt(command);
+        return needed <= state.members().featureLevel();
+    }
+
+    private boolean isDecodable(Encoded command, long now) {
+        return state.settings().knows().test(command)
+                && versions.carry(state.members(), command, peer -> replication.answers(peer, now));
     }
 
     /** Refuses the commands that cannot be decoded: replicas never skip a committed entry, so one would stop them. */
     private Propose known(String node, Propose message, long now) {
-        Predicate<Encoded> knows = state.settings().knows();
-        Predicate<Peer> responsive = peer -> replication.answers(peer, now);
         List<Long> unknown = new ArrayList<>(0);
         for (Proposal each : message.proposals()) {
             Encoded command = each.command();
-            if (!isActive(command) || !knows.test(command) || !versions.carry(state.members(), command, responsive)) {
+            if (!isActive(command) || !isDecodable(KeyedCommand.commandOf(command), now)) {
                 unknown.add(each.serial());
             }
         }
@@ -159,6 +170,36 @@ final class Leader {
                 .filter(each -> !unknown.contains(each.serial()))
                 .toList();
         return new Propose(message.life(), message.batch(), message.session(), message.lowest(), known);
+    }
+
+    /** Queues the entries that the Machine requests, and returns the others to it. */
+    void proposeOwn(List<Payload> payloads, Moment at) {
+        List<Payload> accepted = new ArrayList<>(payloads.size());
+        List<Payload> unknown = new ArrayList<>(0);
+        List<Payload> excess = new ArrayList<>(0);
+        long size = 0;
+        for (Payload payload : payloads) {
+            if (payload instanceof Payload.EffectCompleted completed
+                    && completed.result() != null
+                    && !isDecodable(completed.result(), at.nanos())) {
+                unknown.add(payload);
+            } else if (!excess.isEmpty() || overloaded(size + Proposals.size(payload), at)) {
+                excess.add(payload);
+            } else {
+                size += Proposals.size(payload);
+                accepted.add(payload);
+            }
+        }
+        if (!unknown.isEmpty()) {
+            state.emit(new Effect.NotAppended(term, unknown, "a member cannot decode its result; upgrade all members"));
+        }
+        if (!excess.isEmpty()) {
+            state.emit(new Effect.NotAppended(term, excess, "the log is full"));
+        }
+        if (!accepted.isEmpty()) {
+            proposals.add(accepted, at.millis());
+            askForFlush();
+        }
     }
 
     void open(String node, Open message, Moment at) {
@@ -266,10 +307,35 @@ final class Leader {
      */
     void flush(long now) {
         while (!transfer.holdsBack() && !proposals.isEmpty() && mayBegin()) {
-            List<Entry> batch = proposals.take(state.tail().lastIndex(), term, BATCH_BYTES);
-            lastSize = proposals.isEmpty() ? batch.size() : 0;
-            append(batch, now);
+            if (!state.settings().capabilities().dryRuns()
+                    || state.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
+                append(takeBatch(Integer.MAX_VALUE), now);
+            } else if (dryRun.isWaiting()) {
+                return;
+            } else {
+                List<Entry> next = proposals.peek(state.tail().lastIndex(), term, BATCH_BYTES, DryRunGate.ENTRIES_MAX);
+                state.emit(new Effect.RunDry(dryRun.request(next)));
+            }
         }
+    }
+
+    /** Appends the batch that the Machine has folded in a dry run. */
+    void dryRunEnded(DryRun.Result result, long now) {
+        if (!dryRun.accept(result)) {
+            return;
+        }
+        if (transfer.holdsBack()) {
+            dryRun.discard();
+            return;
+        }
+        append(DryRunGate.decided(takeBatch(result.count()), result), now);
+        flush(now);
+    }
+
+    private List<Entry> takeBatch(int countMax) {
+        List<Entry> batch = proposals.take(state.tail().lastIndex(), term, BATCH_BYTES, countMax);
+        lastSize = proposals.isEmpty() ? batch.size() : 0;
+        return batch;
     }
 
     /**
@@ -409,6 +475,7 @@ final class Leader {
         if (members.featureLevel() >= FeatureLevel.LINEAGE) {
             state.forks().leads(epoch);
         }
+        dryRun.discard();
         long millis = clocks.millis() + (now - clocks.nanos()) / 1_000_000;
         EntryId id = new EntryId(state.tail().lastIndex() + 1, term);
         append(List.of(new Entry(id, millis, new MembersSet(members))), now);

@@ -161,4 +161,13 @@ public interface Port {
      * @param effect the index of the deletion
      */
     default void deleted(Effect.Deleted effect) {}
+
+    /** Tells the Machine whether this node leads. */
+    default void leads(Effect.Leads effect) {}
+
+    /** Asks the Machine for a dry run. */
+    default void runDry(Effect.RunDry effect) {}
+
+    /** Returns refused entries to the Machine. */
+    default void notAppended(Effect.NotAppended effect) {}
 }

@@ -45,6 +45,9 @@ final class Proposals {
     /** The size that an {@link Open} counts against the limits. */
     static final long OPEN_BYTES = ENTRY_BYTES + Payload.SMALL;
 
+    /** The Machine's own entries have this in place of a Gateway, and no node. They get no refusals. */
+    private static final UUID MACHINE = new UUID(0, 0);
+
     private final ArrayDeque<Copy> queue = new ArrayDeque<>();
     /** The uncommitted runs in the log, in order. */
     private final ArrayDeque<Run> appended = new ArrayDeque<>();
@@ -117,6 +120,10 @@ final class Proposals {
             size += ENTRY_BYTES + Payload.SMALL + proposal.command().size();
         }
         return size;
+    }
+
+    static long size(Payload payload) {
+        return ENTRY_BYTES + payload.size();
     }
 
     /** Whether to request a flush. Only one request is outstanding at a time, even across leaderships. */
@@ -220,8 +227,29 @@ final class Proposals {
         enqueue(new Copy(node, message.life(), message.batch(), millis, List.of(), List.of(open)));
     }
 
+    /** Queues entries that the Machine has requested. */
+    void add(List<Payload> payloads, long millis) {
+        enqueue(new Copy("", MACHINE, 0, millis, List.of(), payloads));
+    }
+
+    /** Returns what {@link #take} would, and leaves it in the queue. */
+    List<Entry> peek(long lastIndex, long term, long bytesMax, int countMax) {
+        List<Entry> batch = new ArrayList<>();
+        long bytes = 0;
+        for (Copy copy : queue) {
+            for (Payload payload : copy.payloads.subList(copy.taken, copy.payloads.size())) {
+                bytes += ENTRY_BYTES + payload.size();
+                if (batch.size() == countMax || (!batch.isEmpty() && bytes > bytesMax)) {
+                    return batch;
+                }
+                batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), copy.millis, payload));
+            }
+        }
+        return batch;
+    }
+
     /** Takes the batch that follows {@code lastIndex}: as many queued entries as fit, but at least one. */
-    List<Entry> take(long lastIndex, long term, long bytesMax) {
+    List<Entry> take(long lastIndex, long term, long bytesMax, int countMax) {
         List<Entry> batch = new ArrayList<>();
         long bytes = 0;
         for (Copy copy = queue.peek(); copy != null; copy = queue.peek()) {
@@ -231,7 +259,7 @@ final class Proposals {
             while (copy.taken < copy.payloads.size() && !full) {
                 Payload payload = copy.payloads.get(copy.taken);
                 long size = ENTRY_BYTES + payload.size();
-                full = !batch.isEmpty() && bytes + size > bytesMax;
+                full = batch.size() == countMax || (!batch.isEmpty() && bytes + size > bytesMax);
                 if (!full) {
                     batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), copy.millis, payload));
                     bytes += size;
@@ -334,6 +362,9 @@ final class Proposals {
 
     private static void refuse(
             LogState state, Copy copy, int from, int until, @Nullable String leader, boolean surely) {
+        if (copy.node.isEmpty()) {
+            return;
+        }
         int start = from;
         for (int end = from + 1; end <= until; end++) {
             long batch = copy.batchAt(start);

@@ -5,6 +5,7 @@ import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Propose;
 import io.murmuration.core.model.ClientRpc.ReadIndex;
 import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.ForkDetected;
@@ -14,6 +15,7 @@ import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Outdated;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
@@ -42,6 +44,7 @@ public final class ReplicatedLog {
     private final DeferredRequest deferred = new DeferredRequest();
     private final MembersDesk members;
     private final LogMemoryPolicy memoryPolicy;
+    private boolean reportsLeadership;
 
     /**
      * Creates the Log of a starting replica. All recovered entries are durable.
@@ -91,6 +94,7 @@ public final class ReplicatedLog {
             follower.follow(state.self().node());
             state.leading(true);
             leader = new Leader(state, proposals, term, at);
+            reportLeadership();
         }
         return state.takeEffects();
     }
@@ -191,6 +195,29 @@ public final class ReplicatedLog {
             leader.control(from.node(), message, at);
         } else {
             ClientRedirect.refuse(state, follower.hint(), from, message);
+        }
+        return state.takeEffects();
+    }
+
+    /** Tells the Machine whether this node leads, now and at every change. */
+    public List<Effect> followLeadership() {
+        reportsLeadership = true;
+        reportLeadership();
+        return state.takeEffects();
+    }
+
+    /** Queues entries that the Machine requests. Ignored unless this Log still leads the term. */
+    public List<Effect> proposeOwn(long term, List<Payload> payloads, Moment at) {
+        if (leader != null && leader.term() == term) {
+            leader.proposeOwn(payloads, at);
+        }
+        return state.takeEffects();
+    }
+
+    /** Handles the result of {@link Effect.RunDry}. */
+    public List<Effect> dryRunEnded(DryRun.Result result, long now) {
+        if (leader != null && leader.term() == result.term()) {
+            leader.dryRunEnded(result, now);
         }
         return state.takeEffects();
     }
@@ -409,6 +436,12 @@ public final class ReplicatedLog {
         return true;
     }
 
+    private void reportLeadership() {
+        if (reportsLeadership) {
+            state.emit(new Effect.Leads(leader == null ? 0 : leader.term()));
+        }
+    }
+
     private long pin(long now) {
         return leader == null ? CompactedPrefix.NO_PIN : leader.pin(now);
     }
@@ -418,6 +451,7 @@ public final class ReplicatedLog {
             leader.end(null);
             leader = null;
             state.leading(false);
+            reportLeadership();
         }
     }
 }

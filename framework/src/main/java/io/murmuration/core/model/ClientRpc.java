@@ -130,21 +130,56 @@ public sealed interface ClientRpc extends Rpc {
          *
          * @param value the reply, encoded
          */
-        record Replied(Encoded value) implements Reply {}
+        record Replied(Encoded value) implements Reply {
+            /** The reply to a {@code Command<Void>}. Pekko reserves serializer 0 for null. */
+            public static final Replied VOID = new Replied(new Encoded(0, "", new byte[0]));
+
+            /** {@return whether this equals {@link #VOID}} */
+            public boolean isVoid() {
+                return value.equals(VOID.value);
+            }
+        }
 
         /**
          * The fold rejected the command ({@code Applied.rejected}).
          *
          * @param reason the reason that the fold gave
+         * @param value the encoded value of a typed rejection, or null
          */
-        record Declined(String reason) implements Reply {}
+        record Declined(String reason, @Nullable Encoded value) implements Reply {
+            /** Creates a rejection without a value. */
+            public Declined(String reason) {
+                this(reason, null);
+            }
+        }
+
+        /**
+         * The command was committed but not folded.
+         *
+         * @param cause the kind of reason
+         * @param why the reason, for the caller
+         */
+        record Aborted(Cause cause, String why) implements Reply {
+            /** Why a command was not folded. */
+            public enum Cause {
+                /** Its fold threw in the leader's dry run. */
+                FOLD_THREW,
+                /** It would have emitted an effect while the backlog was full. */
+                BACKLOG_FULL,
+                /** Its idempotency key belongs to another command. */
+                KEY_REUSED
+            }
+        }
 
         /**
          * The command took effect, but its reply cannot be encoded.
          *
          * @param why the reason
          */
-        record Unencodable(String why) implements Reply {}
+        record Unencodable(String why) implements Reply {
+            /** Replaces the reply of an idempotency key when the table is full. Snapshots hold the text. */
+            public static final Unencodable EVICTED = new Unencodable("evicted");
+        }
 
         /** The session is unknown (expired): this copy was not applied; an earlier copy may have been. */
         record SessionUnknown() implements Reply {}

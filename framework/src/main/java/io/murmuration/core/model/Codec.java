@@ -219,6 +219,32 @@ public interface Codec {
         return 1;
     }
 
+    /**
+     * Like {@link #replyShape}, for the commands and effects that folds schedule and emit.
+     *
+     * @return any number
+     */
+    default long actionShape() {
+        return 1;
+    }
+
+    /**
+     * Hashes a command, to tell a retry from another command with the same idempotency key.
+     *
+     * @param command a command
+     * @param encoded an encoding from {@link #encodeForLog}
+     * @return a number that is equal for equal commands, in every JVM
+     * @throws CodecException if the command cannot be converted to canonical form
+     */
+    default long fingerprint(Object command, Encoded encoded) {
+        long hash = encoded.manifest().hashCode();
+        for (byte each : canonical(command, encoded)) {
+            hash = (hash ^ (each & 0xFF)) * 0x9E3779B97F4A7C15L;
+            hash ^= hash >>> 32;
+        }
+        return hash;
+    }
+
     /** Thrown when a value cannot be encoded or decoded. */
     final class CodecException extends RuntimeException {
         private static final long serialVersionUID = 1L;

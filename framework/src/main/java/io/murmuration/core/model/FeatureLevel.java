@@ -15,8 +15,11 @@ public final class FeatureLevel {
     /** Replicas store their commit index and their {@link Lineage}, halt on a fork, and a group can be deleted. */
     public static final int LINEAGE = 2;
 
+    /** The log may hold ticks, effect completions, idempotency keys, aborted commands and a machine version. */
+    public static final int MANAGED_STATE = 3;
+
     /** The highest level that this build supports. */
-    public static final int LATEST = LINEAGE;
+    public static final int LATEST = MANAGED_STATE;
 
     private FeatureLevel() {}
 }

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * @param featureLevel the active {@link FeatureLevel}, which every member must support
  * @param deleted whether the group ends once this configuration is committed
  * @param predecessors the groups that this one continues, if it was restored or recovered
+ * @param machineVersion the activated version of the application's state machine; needs
+ *     {@link FeatureLevel#MANAGED_STATE}
  */
 public record Members(
         List<Peer> voters,
@@ -29,7 +31,8 @@ public record Members(
         List<OrderId> orders,
         int featureLevel,
         boolean deleted,
-        Predecessors predecessors) {
+        Predecessors predecessors,
+        int machineVersion) {
 
     /**
      * The number of settled admin requests that are remembered. It suffices because a request is retried only while its
@@ -57,7 +60,7 @@ public record Members(
      * @param orders the settled admin requests, the latest last
      */
     public Members(List<Peer> voters, List<Peer> outgoing, List<Peer> learners, List<OrderId> orders) {
-        this(voters, outgoing, learners, orders, FeatureLevel.BASE, false, Predecessors.NONE);
+        this(voters, outgoing, learners, orders, FeatureLevel.BASE, false, Predecessors.NONE, 0);
     }
 
     /**
@@ -90,7 +93,7 @@ public record Members(
      * @return a configuration with the same admin requests, feature level, deletion flag and predecessors
      */
     public Members then(List<Peer> voting, List<Peer> leaving, List<Peer> learning) {
-        return new Members(voting, leaving, learning, orders, featureLevel, deleted, predecessors);
+        return new Members(voting, leaving, learning, orders, featureLevel, deleted, predecessors, machineVersion);
     }
 
     /**
@@ -100,7 +103,7 @@ public record Members(
      * @return members that differ in nothing else
      */
     public Members withFeatureLevel(int level) {
-        return new Members(voters, outgoing, learners, orders, level, deleted, predecessors);
+        return new Members(voters, outgoing, learners, orders, level, deleted, predecessors, machineVersion);
     }
 
     /**
@@ -110,12 +113,17 @@ public record Members(
      * @return members that differ in nothing else
      */
     public Members withPredecessors(Predecessors continued) {
-        return new Members(voters, outgoing, learners, orders, featureLevel, deleted, continued);
+        return new Members(voters, outgoing, learners, orders, featureLevel, deleted, continued, machineVersion);
+    }
+
+    /** {@return the same members at another machine version} */
+    public Members withMachineVersion(int version) {
+        return new Members(voters, outgoing, learners, orders, featureLevel, deleted, predecessors, version);
     }
 
     /** {@return the last configuration of a group that is deleted} */
     public Members asDeleted() {
-        return new Members(voters, outgoing, learners, orders, featureLevel, true, predecessors);
+        return new Members(voters, outgoing, learners, orders, featureLevel, true, predecessors, machineVersion);
     }
 
     /**
@@ -131,7 +139,8 @@ public record Members(
         LinkedHashSet<OrderId> all = new LinkedHashSet<>(orders);
         all.removeAll(settled);
         all.addAll(settled);
-        return new Members(voters, outgoing, learners, new ArrayList<>(all), featureLevel, deleted, predecessors);
+        return new Members(
+                voters, outgoing, learners, new ArrayList<>(all), featureLevel, deleted, predecessors, machineVersion);
     }
 
     /**

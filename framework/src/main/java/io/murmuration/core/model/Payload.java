@@ -1,6 +1,7 @@
 package io.murmuration.core.model;
 
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The contents of a log entry. */
 public sealed interface Payload {
@@ -53,6 +54,51 @@ public sealed interface Payload {
         @Override
         public int size() {
             return SMALL + SMALL * (int) members.everyone().count();
+        }
+    }
+
+    /** Advances the log time, and fires the earliest timer if it is due. A surplus tick is therefore harmless. */
+    record Tick() implements Payload {}
+
+    /**
+     * Removes a delivered effect from the backlog. Ignored unless the effect is the first of its key.
+     *
+     * @param key the effect's key
+     * @param id the effect's id
+     * @param result the command that the handler returned, or null
+     */
+    record EffectCompleted(String key, UUID id, @Nullable Encoded result) implements Payload {
+        @Override
+        public int size() {
+            return SMALL + 3 * key.length() + (result == null ? 0 : result.size());
+        }
+    }
+
+    /**
+     * Changes the retention of idempotency keys.
+     *
+     * @param retention the retention from this entry on
+     */
+    record RetentionSet(ManagedState.Retention retention) implements Payload {}
+
+    /**
+     * The leader's decision, after a dry run, that a command is not folded. It is logged in the command's place, so no
+     * replica and no later release can decide otherwise.
+     *
+     * @param original a {@link Proposed}, a {@link Tick} or an {@link EffectCompleted}
+     * @param reply the cause, and the text for the caller
+     */
+    record Aborted(Payload original, ClientRpc.Reply.Aborted reply) implements Payload {
+        /** Rejects payloads that hold no command. */
+        public Aborted {
+            if (!(original instanceof Proposed || original instanceof Tick || original instanceof EffectCompleted)) {
+                throw new IllegalArgumentException("Only a command can be aborted, not " + original + ".");
+            }
+        }
+
+        @Override
+        public int size() {
+            return original.size() + 3 * reply.why().length();
         }
     }
 }

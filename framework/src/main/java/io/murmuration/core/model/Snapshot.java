@@ -21,6 +21,7 @@ import java.util.UUID;
  * @param sessions the open sessions, least recently used first
  * @param gone the most recently dropped sessions, oldest first; kept so that their Gateways can be sent refusals
  * @param state the user's state, encoded
+ * @param managed the timers, effects, idempotency keys and machine version
  */
 public record Snapshot(
         UUID group,
@@ -33,13 +34,42 @@ public record Snapshot(
         long chain,
         List<Session> sessions,
         List<Gone> gone,
-        EncodedState state) {
+        EncodedState state,
+        ManagedState managed) {
     /** Copies the lists. */
     public Snapshot {
         Objects.requireNonNull(group);
         Objects.requireNonNull(state);
         sessions = List.copyOf(sessions);
         gone = List.copyOf(gone);
+    }
+
+    /** Creates a snapshot without managed state. */
+    public Snapshot(
+            UUID group,
+            EntryId last,
+            Members members,
+            long timeMillis,
+            long elapsedMillis,
+            long clockMillis,
+            long shape,
+            long chain,
+            List<Session> sessions,
+            List<Gone> gone,
+            EncodedState state) {
+        this(
+                group,
+                last,
+                members,
+                timeMillis,
+                elapsedMillis,
+                clockMillis,
+                shape,
+                chain,
+                sessions,
+                gone,
+                state,
+                ManagedState.EMPTY);
     }
 
     /**

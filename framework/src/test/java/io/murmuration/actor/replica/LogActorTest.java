@@ -67,7 +67,7 @@ class LogActorTest {
     private final TestProbe<LogMessage> otherLog = KIT.createTestProbe(LogMessage.class);
     private final TestProbe<GatewayMessage> askersGateway = KIT.createTestProbe(GatewayMessage.class);
     private final ActorRef<LogMessage> log =
-            KIT.spawn(LogActor.create(context(otherLog.ref(), askersGateway.ref()), new TestCodec(), false));
+            KIT.spawn(LogActor.create(context(otherLog.ref(), askersGateway.ref()), new TestCodec(), false, false));
 
     @AfterEach
     void stop() {
@@ -318,7 +318,7 @@ class LogActorTest {
         TestInbox<LogMessage> far = TestInbox.create();
         TestInbox<StoreMessage> disk = TestInbox.create();
         BehaviorTestKit<LogMessage> kit = BehaviorTestKit.create(
-                LogActor.create(context(far.getRef(), askersGateway.ref()), new TestCodec(), false));
+                LogActor.create(context(far.getRef(), askersGateway.ref()), new TestCodec(), false, false));
         kit.run(new ReplicaRefs(
                 election.ref(),
                 kit.getRef(),

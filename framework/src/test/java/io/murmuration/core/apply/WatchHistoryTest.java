@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class WatchHistoryTest {
@@ -43,7 +44,7 @@ class WatchHistoryTest {
     }
 
     private static WatchHistory of(long bytesMax, long... indices) {
-        WatchHistory history = new WatchHistory(CODEC, bytesMax);
+        WatchHistory history = new WatchHistory(CODEC, new UUID(0, 0), bytesMax);
         for (long index : indices) {
             add(history, index, 10);
         }
@@ -68,7 +69,7 @@ class WatchHistoryTest {
 
     @Test
     void givesBackWhatWasFolded() {
-        WatchHistory history = new WatchHistory(Till.CODEC, 100_000);
+        WatchHistory history = new WatchHistory(Till.CODEC, new UUID(0, 0), 100_000);
         LogTime time = new LogTime(1_700_000_000_123L, 4_500);
         Till.Pay pay = new Till.Pay("at 5");
         history.add(new EntryId(5, 2), time, Till.encoded(pay), new Reply.Replied(Till.encoded(17L)));
@@ -94,7 +95,7 @@ class WatchHistoryTest {
 
     @Test
     void keepsLessWhileItIsToldToAndNeverTooLittleForOneCommand() {
-        WatchHistory history = new WatchHistory(CODEC, 1 << 20);
+        WatchHistory history = new WatchHistory(CODEC, new UUID(0, 0), 1 << 20);
         for (long index = 1; index <= 4; index++) {
             add(history, index, 100 << 10);
         }
@@ -110,7 +111,7 @@ class WatchHistoryTest {
     /** As on a node with many groups that are busy in turn. */
     @Test
     void whatWasGivenBackTakesNoRoom() {
-        WatchHistory history = new WatchHistory(CODEC, 16 << 20);
+        WatchHistory history = new WatchHistory(CODEC, new UUID(0, 0), 16 << 20);
         for (long index = 1; index <= 100_000; index++) {
             add(history, index, 10);
         }
@@ -174,7 +175,7 @@ class WatchHistoryTest {
         System.out.println("HistoryTest seed " + seed);
         Random random = new Random(seed);
         long bytesMax = 60_000L + random.nextInt(60_000);
-        WatchHistory history = new WatchHistory(CODEC, bytesMax);
+        WatchHistory history = new WatchHistory(CODEC, new UUID(0, 0), bytesMax);
         List<long[]> model = new ArrayList<>();
         long oldest = 1;
         long index = 0;

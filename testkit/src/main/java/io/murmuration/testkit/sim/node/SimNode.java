@@ -4,6 +4,7 @@ import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.core.apply.Machine;
@@ -301,10 +302,11 @@ public final class SimNode {
             case GROUP -> new GroupMessage.Tick();
             case ELECTION -> new ElectionMessage.Wake();
             case LOG -> new LogMessage.Wake();
+            case MACHINE -> new MachineMessage.Wake();
             case SNAPSHOTS -> new SnapshotsMessage.Wake();
             case GATEWAY -> new GatewayMessage.Wake();
             case HEARTBEATS -> new Message.Tick();
-            case MACHINE, STORE, CALLER -> throw new AssertionError(actor + " has no timer.");
+            case STORE, CALLER -> throw new AssertionError(actor + " has no timer.");
         };
         receive(actor, wake);
     }

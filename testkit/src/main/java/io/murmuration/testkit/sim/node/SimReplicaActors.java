@@ -62,8 +62,8 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         Recovered journal = point.recovered();
         MemoryBudget memory = node.host().memory();
         this.machine = machine(group.machine(), replica, point, newest);
-        this.machineDriver =
-                new MachineDriver(replica, machine, memory, new SimActor(node, ActorKind.MACHINE), this::hashLater);
+        this.machineDriver = new MachineDriver(
+                replica, machine, memory, new SimActor(node, ActorKind.MACHINE), this::hashLater, null);
         this.log = new ReplicatedLog(replica.self(), logSettings(), journal);
         this.logDriver = new LogDriver(replica, log, memory, new SimActor(node, ActorKind.LOG) {
             @Override
@@ -107,11 +107,12 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         StateMachine<S> observed = application.observed((command, meta, before, result) ->
                 node.environment().observer().folded(node, command, meta, before, result));
         Blueprint<S> blueprint = new Blueprint<>(
-                replica.group(),
-                replica.self(),
-                observed,
-                codec,
-                node.environment().limits().machine());
+                        replica.group(),
+                        replica.self(),
+                        observed,
+                        codec,
+                        node.environment().limits().machine())
+                .withId(replica.id());
         Machine<S> core = switch (point.state()) {
             case INITIAL -> new Machine<>(blueprint, point.recovered().baseMembers());
             case SNAPSHOT -> Machine.restored(blueprint, Image.of(Objects.requireNonNull(newest), codec));
@@ -132,7 +133,12 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 command -> true,
                 Set.of(),
                 new Capabilities(
-                        environment.featureLevel(node), Set.of(), codec::featureLevel, codec::partsOf, Map.of()));
+                        environment.featureLevel(node),
+                        Set.of(),
+                        codec::featureLevel,
+                        codec::partsOf,
+                        Map.of(),
+                        node.group().machine().options().needsDryRun()));
     }
 
     private Held held(ReplicaId replica, Snapshot stored) {

@@ -1,0 +1,25 @@
+package io.murmuration;
+
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Performs effects on the leader, after they are committed. It can be called more than once for an effect, and
+ * concurrently for different keys.
+ *
+ * @param <E> the type of the effects
+ * @since 0.1.0
+ */
+@FunctionalInterface
+public interface EffectHandler<E> {
+    /**
+     * Starts one attempt. It runs on {@code murmuration.effects-dispatcher}, so it cannot stall the group.
+     *
+     * @param effect the value that the fold emitted
+     * @param delivery the effect's id, and the number of this attempt
+     * @return a stage that completes when the effect is done. If its value is a {@link io.murmuration.machine.Command},
+     *     that command is applied, once for the effect; any other value is ignored. If the stage fails or times out,
+     *     the effect is retried
+     * @throws Exception to have the effect retried
+     */
+    CompletionStage<?> handle(E effect, Delivery delivery) throws Exception;
+}

@@ -1,0 +1,135 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.DeliverySettings;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.core.apply.DryRunCopy;
+import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.LeaderPort;
+import io.murmuration.core.apply.LeaderPort.Attempt;
+import io.murmuration.core.apply.LeaderTasks;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.ManagedView;
+import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Payload;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Passes messages to a Machine's {@link LeaderTasks}, and performs what they ask for. Not thread-safe. */
+final class LeaderTasksDriver implements LeaderPort {
+    private static final long REPORT_EVERY_NANOS = 1_000_000_000;
+
+    private final ReplicaId replica;
+    private final ReplicaHost host;
+    private final Executor background;
+    private final @Nullable EffectRunner effects;
+    private final LeaderTasks tasks;
+    private final WakeTimer timer;
+    private long reportAt = Deadline.NEVER;
+    private long unreported;
+
+    LeaderTasksDriver(
+            ReplicaId replica, Machine<?> core, ReplicaHost host, Executor background, @Nullable EffectRunner effects) {
+        this.replica = replica;
+        this.host = host;
+        this.background = background;
+        this.effects = effects;
+        this.tasks = new LeaderTasks(
+                core, effects == null ? EffectRunner.limitsOf(DeliverySettings.DEFAULT) : effects.limits(), this);
+        this.timer = new WakeTimer(host);
+    }
+
+    /** Handles one message, and returns the Machine's effects. Must be followed by {@link #step}. */
+    List<Effect> receive(MachineMessage.ForLeader message) {
+        if (message instanceof MachineMessage.RunDry m) {
+            tasks.dryRun(m.request());
+        } else if (message instanceof MachineMessage.Delivered m) {
+            tasks.delivered(m.attempt(), m.result());
+        } else if (message instanceof MachineMessage.Wake) {
+            timer.fired();
+        } else if (message instanceof MachineMessage.NotDelivered m) {
+            tasks.notDelivered(m.attempt(), m.error(), m.cause(), host.nanos());
+        } else if (message instanceof MachineMessage.Leads m) {
+            tasks.leads(m.term());
+        } else if (message instanceof MachineMessage.NotAppended m) {
+            tasks.refused(m.term(), m.payloads(), m.why(), host.nanos());
+        } else if (message instanceof MachineMessage.Copied m) {
+            return tasks.copied(m.copy());
+        } else {
+            throw new IllegalArgumentException("The state machine cannot handle " + message + ".");
+        }
+        return List.of();
+    }
+
+    void step() {
+        if (tasks.isNeeded()) {
+            tasks.step(host.nanos(), host.millis());
+            timer.ensure(tasks.wakeAt());
+        }
+    }
+
+    void stop() {
+        tasks.stop();
+    }
+
+    ManagedView view() {
+        return tasks.view(host.millis());
+    }
+
+    @Override
+    public void followLeadership() {
+        host.toLog(new LogMessage.FollowLeadership());
+    }
+
+    @Override
+    public void append(long term, List<Payload> payloads) {
+        host.toLog(new LogMessage.Append(term, payloads));
+    }
+
+    @Override
+    public void deliver(Attempt attempt) {
+        if (effects == null) {
+            host.toMachine(new MachineMessage.NotDelivered(attempt.id(), "this replica has no handlers", null));
+        } else {
+            effects.start(attempt, host::toMachine);
+        }
+    }
+
+    @Override
+    public void abandon(Attempt attempt) {
+        if (effects != null) {
+            effects.abandon(attempt);
+        }
+    }
+
+    @Override
+    public void copy(Supplier<DryRunCopy> job) {
+        background.execute(() -> host.toMachine(new MachineMessage.Copied(job.get())));
+    }
+
+    @Override
+    public void dryRunEnded(DryRun.Result result) {
+        host.toLog(new LogMessage.DryRunEnded(result));
+    }
+
+    @Override
+    public void report(String sentence, @Nullable Throwable cause) {
+        long now = host.nanos();
+        if (reportAt != Deadline.NEVER && !Deadline.due(reportAt, now)) {
+            unreported++;
+            return;
+        }
+        reportAt = Deadline.after(now, REPORT_EVERY_NANOS);
+        host.log()
+                .warn(
+                        "[{} machine] {}{}",
+                        replica.label(),
+                        sentence,
+                        unreported == 0 ? "" : " suppressed=" + unreported,
+                        cause);
+        unreported = 0;
+    }
+}

@@ -1,0 +1,198 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.apply.LeaderPort.Attempt;
+import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the first effect of each key while this node leads. The next one starts only when the completion of its
+ * predecessor has been applied, so no later leader goes back to an earlier effect. Not replicated, and not thread-safe.
+ *
+ * <p>Bounded by the backlog's keys. Retries use at most half of the concurrency, so that effects that hang cannot
+ * starve new ones.
+ */
+final class Deliveries {
+    private final DeliveryLimits limits;
+    private final LeaderPort port;
+    private final Map<String, Head> heads = new HashMap<>();
+    private final ArrayDeque<Head> fresh = new ArrayDeque<>(0);
+    private final PriorityQueue<Head> retries =
+            new PriorityQueue<>(1, (one, other) -> Long.signum(one.deadline - other.deadline));
+    /** By attempt id, which is also the order of their deadlines. */
+    private final Map<Long, Head> running = new LinkedHashMap<>();
+    /** The heads whose last attempt failed, in the order of their first failure. */
+    private final Set<Head> failing = new LinkedHashSet<>();
+
+    private @Nullable EffectBacklog backlog;
+    private int runningRetries;
+    private long attempts;
+    private long failures;
+
+    /** The first effect of a key. */
+    private static final class Head {
+        final ManagedState.Effect effect;
+        long attempt;
+        int attempts;
+        /** When the running attempt times out, or the next one starts. */
+        long deadline;
+
+        String error = "";
+
+        Head(ManagedState.Effect effect) {
+            this.effect = effect;
+        }
+
+        Attempt attempt() {
+            return new Attempt(attempt, effect, attempts);
+        }
+    }
+
+    Deliveries(DeliveryLimits limits, LeaderPort port) {
+        this.limits = limits;
+        this.port = port;
+    }
+
+    void begin(EffectBacklog effects) {
+        backlog = effects;
+        effects.listen(key -> firstChanged(key, effects.first(key)));
+    }
+
+    /** Abandons all attempts. The next leader repeats them. */
+    void end() {
+        if (backlog != null) {
+            backlog.listen(null);
+            backlog = null;
+        }
+        running.values().forEach(head -> port.abandon(head.attempt()));
+        running.clear();
+        heads.clear();
+        fresh.clear();
+        retries.clear();
+        failing.clear();
+        runningRetries = 0;
+    }
+
+    private void firstChanged(String key, ManagedState.@Nullable Effect first) {
+        failing.remove(heads.remove(key));
+        if (first != null) {
+            Head head = new Head(first);
+            heads.put(key, head);
+            fresh.add(head);
+        }
+    }
+
+    /** Ends the attempts that have timed out, and starts those that may start. */
+    void step(long now) {
+        for (Head head = oldestRunning(); head != null && Deadline.due(head.deadline, now); head = oldestRunning()) {
+            port.abandon(head.attempt());
+            failed(
+                    head.attempt,
+                    "its handler did not complete within " + limits.timeoutNanos() / 1_000_000 + " ms",
+                    null,
+                    now);
+        }
+        while (mayRetry() && Deadline.due(retries.element().deadline, now)) {
+            start(retries.remove(), now);
+        }
+        while (running.size() < limits.concurrency() && !fresh.isEmpty()) {
+            start(fresh.remove(), now);
+        }
+    }
+
+    long wakeAt() {
+        Head oldest = oldestRunning();
+        return Deadline.earlier(
+                oldest == null ? Deadline.NEVER : oldest.deadline,
+                mayRetry() ? retries.element().deadline : Deadline.NEVER);
+    }
+
+    private boolean mayRetry() {
+        return !retries.isEmpty()
+                && running.size() < limits.concurrency()
+                && runningRetries < Math.max(1, limits.concurrency() / 2);
+    }
+
+    private @Nullable Head oldestRunning() {
+        return running.isEmpty() ? null : running.values().iterator().next();
+    }
+
+    private void start(Head head, long now) {
+        runningRetries += head.attempts > 0 ? 1 : 0;
+        head.attempts = Math.min(head.attempts, Integer.MAX_VALUE - 1) + 1;
+        head.attempt = ++attempts;
+        head.deadline = Deadline.after(now, limits.timeoutNanos());
+        running.put(head.attempt, head);
+        port.deliver(head.attempt());
+    }
+
+    /** Returns the entry that records a successful attempt, or null if the attempt was abandoned. */
+    Payload.@Nullable EffectCompleted succeeded(long attempt, @Nullable Encoded result) {
+        Head head = finish(attempt);
+        if (head == null) {
+            return null;
+        }
+        failing.remove(head);
+        return new Payload.EffectCompleted(head.effect.key(), head.effect.id(), result);
+    }
+
+    void failed(long attempt, String error, @Nullable Throwable cause, long now) {
+        Head head = finish(attempt);
+        if (head == null) {
+            return;
+        }
+        failures++;
+        head.error = ReplyLimits.truncated(error);
+        head.deadline = Deadline.after(
+                now, limits.backoffNanos(head.attempts, head.effect.id().hashCode()));
+        failing.add(head);
+        retries.add(head);
+        port.report(
+                "an effect will be retried (" + head.error + ") type="
+                        + head.effect.value().manifest() + " id=" + head.effect.id() + " attempt=" + head.attempts,
+                cause);
+    }
+
+    /** Shows an effect as failing while Log refuses its completion. */
+    void notLogged(Payload.EffectCompleted completed, String why) {
+        Head head = heads.get(completed.key());
+        if (head != null && head.effect.id().equals(completed.id())) {
+            head.error = "its completion cannot be logged, because " + why;
+            failing.add(head);
+        }
+    }
+
+    private @Nullable Head finish(long attempt) {
+        Head head = running.remove(attempt);
+        if (head != null && head.attempts > 1) {
+            runningRetries--;
+        }
+        return head;
+    }
+
+    ManagedView.Delivering view() {
+        Head first = failing.isEmpty() ? null : failing.iterator().next();
+        return new ManagedView.Delivering(
+                running.size(),
+                attempts,
+                failures,
+                failing.size(),
+                first == null
+                        ? null
+                        : new ManagedView.Failing(
+                                first.effect.key(),
+                                first.effect.value().manifest(),
+                                first.effect.id(),
+                                first.attempts,
+                                first.error));
+    }
+}

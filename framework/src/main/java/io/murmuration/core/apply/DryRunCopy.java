@@ -1,0 +1,37 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.model.Codec;
+import org.jspecify.annotations.Nullable;
+
+/** A copy of a Machine's replicated state for dry runs. It shares nothing mutable with the original. */
+public final class DryRunCopy {
+    final @Nullable AppliedState<?> state;
+    /** Whether the application's state is mutable, so that a fold that is aborted may have changed the copy. */
+    final boolean mutable;
+    /** Why there is no copy. */
+    final @Nullable Throwable failure;
+
+    private DryRunCopy(@Nullable AppliedState<?> state, boolean mutable, @Nullable Throwable failure) {
+        this.state = state;
+        this.mutable = mutable;
+        this.failure = failure;
+    }
+
+    /** May be slow, and may run on any thread while folding is paused. */
+    static <S> DryRunCopy of(Blueprint<S> blueprint, Image<?> image) {
+        Codec codec = blueprint.codec();
+        try {
+            boolean mutable = !codec.isImmutable(image.state());
+            AppliedState<S> copy = new AppliedState<>(
+                    blueprint.forDryRuns(), image.members(), blueprint.machine().initial());
+            copy.restore(
+                    mutable
+                            ? image.withState(codec.decodeState(codec.encodeState(image.state(), Long.MAX_VALUE)))
+                            : image);
+            copy.enforceBacklog();
+            return new DryRunCopy(copy, mutable, null);
+        } catch (Exception | StackOverflowError | AssertionError | LinkageError failure) {
+            return new DryRunCopy(null, true, failure);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.Meta;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The mutable form of {@link ManagedState}, and the actions of folds on it. Not thread-safe. */
+final class ManagedTables {
+    final Timers timers;
+    final EffectBacklog effects;
+    final IdempotencyKeys keys;
+    int version;
+
+    /**
+     * An action with its value encoded, so that performing it cannot fail.
+     *
+     * @param value the timer's command or the effect; null for a cancellation
+     * @param digest a digest of the value, equal on all replicas that have not diverged
+     */
+    record Prepared(Action action, @Nullable Encoded value, long digest) {}
+
+    ManagedTables(ManagedState state) {
+        timers = new Timers(state.timers());
+        effects = new EffectBacklog(state.effects());
+        keys = new IdempotencyKeys(state.retention(), state.keys());
+        version = state.version();
+    }
+
+    ManagedState copy() {
+        return new ManagedState(version, timers.copy(), effects.copy(), keys.retention(), keys.copy());
+    }
+
+    /** Encodes a fold's actions. Changes nothing, and throws if a value cannot be encoded. */
+    static List<Prepared> prepare(List<Action> actions, Codec codec, OutcomeChain chain) {
+        if (actions.isEmpty()) {
+            return List.of();
+        }
+        List<Prepared> all = new ArrayList<>(actions.size());
+        for (Action action : actions) {
+            Object value = valueOf(action);
+            if (value == null) {
+                all.add(new Prepared(action, null, 0));
+            } else {
+                Encoded encoded = codec.encode(value);
+                all.add(new Prepared(
+                        action, encoded, chain.digest(encoded.manifest(), codec.canonical(value, encoded))));
+            }
+        }
+        return all;
+    }
+
+    private static @Nullable Object valueOf(Action action) {
+        if (action instanceof Action.Schedule timer) {
+            return timer.command();
+        }
+        return action instanceof Action.Emit emit ? emit.effect() : null;
+    }
+
+    /** Says why the backlog cannot take these actions, as a sentence; null if it can. */
+    @Nullable
+    String whyFull(List<Prepared> actions, MachineOptions.Backlog limit) {
+        for (Prepared each : actions) {
+            String why = each.action() instanceof Action.Emit emit ? effects.whyFull(emit.key(), limit) : null;
+            if (why != null) {
+                return why;
+            }
+        }
+        return null;
+    }
+
+    /** Performs the actions of the entry that was just added to the chain. */
+    void perform(List<Prepared> actions, Meta meta, OutcomeChain chain) {
+        int emitted = 0;
+        for (int at = 0; at < actions.size(); at++) {
+            Prepared each = actions.get(at);
+            String key = each.action().key();
+            Encoded value = each.value();
+            if (value == null) {
+                timers.cancel(key);
+                chain.addAction(key, OutcomeChain.CANCELLED, 0);
+            } else if (each.action() instanceof Action.Schedule timer) {
+                long due = meta.elapsed().toMillis()
+                        + timer.delay().plusNanos(999_999).toMillis();
+                timers.schedule(key, due, value);
+                chain.addAction(key, due, each.digest());
+            } else {
+                emitted++;
+                effects.add(new ManagedState.Effect(
+                        key, meta.id(-emitted), meta.index(), meta.time().toEpochMilli(), value));
+                chain.addAction(key, OutcomeChain.EMITTED, each.digest());
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.model.ManagedState;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes a Machine's timers, effects and idempotency keys, for metrics and {@code explain()}. Counters start at 0
+ * with each Machine, and include replayed entries.
+ *
+ * @param version the active machine version
+ * @param supportedVersion the version that this node's state machine declares
+ * @param featureLevel the applied feature level
+ * @param timers the number of pending timers
+ * @param overdueMillis how long the earliest timer has been due by this node's clock; 0 if none is due
+ * @param fired the timers that have fired
+ * @param effects the number of undelivered effects
+ * @param effectBytes their approximate size
+ * @param oldestEffectMillis the age of the oldest one by this node's clock; 0 if there is none
+ * @param delivering this node's attempts
+ * @param keys the number of retained idempotency keys
+ * @param keyBytes their approximate size, with replies
+ * @param oldestKeyMillis the elapsed log time since the oldest was used; 0 if there is none
+ * @param exceptions the commands that were rejected because their fold threw
+ */
+public record ManagedView(
+        int version,
+        int supportedVersion,
+        int featureLevel,
+        int timers,
+        long overdueMillis,
+        long fired,
+        int effects,
+        long effectBytes,
+        long oldestEffectMillis,
+        Delivering delivering,
+        int keys,
+        long keyBytes,
+        long oldestKeyMillis,
+        long exceptions) {
+
+    /** The view of a Machine that has applied nothing. */
+    public static final ManagedView EMPTY =
+            new ManagedView(0, 0, 0, 0, 0, 0, 0, 0, 0, new Delivering(0, 0, 0, 0, null), 0, 0, 0, 0);
+
+    static ManagedView of(AppliedState<?> state, int supportedVersion, Delivering delivering, long millis) {
+        ManagedTables tables = state.managed();
+        ManagedState.Timer timer = tables.timers.first();
+        ManagedState.Effect effect = tables.effects.oldest();
+        ManagedState.Key key = tables.keys.oldest();
+        LogTime time = state.time();
+        long elapsed = time.elapsedMillis() + Math.max(0, millis - time.clockMillis());
+        return new ManagedView(
+                tables.version,
+                supportedVersion,
+                state.members().featureLevel(),
+                tables.timers.count(),
+                timer == null ? 0 : Math.max(0, elapsed - timer.dueMillis()),
+                state.fired(),
+                tables.effects.count(),
+                tables.effects.bytes(),
+                effect == null ? 0 : Math.max(0, millis - effect.timeMillis()),
+                delivering,
+                tables.keys.count(),
+                tables.keys.bytes(),
+                key == null ? 0 : time.elapsedMillis() - key.elapsedMillis(),
+                state.exceptions());
+    }
+
+    /**
+     * The attempts of this node. Only the two counters remain when its leadership ends.
+     *
+     * @param running the attempts in progress
+     * @param attempts the attempts that were started
+     * @param failures the attempts that failed or timed out
+     * @param failing the number of effects whose last attempt failed
+     * @param longest the one that has been failing longest, or null
+     */
+    public record Delivering(
+            int running,
+            long attempts,
+            long failures,
+            int failing,
+            @Nullable Failing longest) {}
+
+    /**
+     * An effect whose last attempt failed.
+     *
+     * @param key its key, which is the application's text
+     * @param type its manifest
+     * @param id its id
+     * @param attempts this leader's attempts
+     * @param error the last failure, as a clause that may contain the application's text
+     */
+    public record Failing(String key, String type, UUID id, int attempts, String error) {}
+}

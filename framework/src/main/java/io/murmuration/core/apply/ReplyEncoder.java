@@ -1,0 +1,101 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.apply.OutcomeChain.Kind;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.StateMachine;
+import org.jspecify.annotations.Nullable;
+
+/** Turns a fold's result into the reply for its caller and a digest for the outcome chain. Not thread-safe. */
+final class ReplyEncoder {
+    private final StateMachine<?> machine;
+    private final Codec codec;
+    private final OutcomeChain chain;
+
+    /** A command's outcome, with a digest that is equal on all replicas that have not diverged. */
+    record CommandResult(Reply reply, Kind kind, long digest) {}
+
+    ReplyEncoder(StateMachine<?> machine, Codec codec, OutcomeChain chain) {
+        this.machine = machine;
+        this.codec = codec;
+        this.chain = chain;
+    }
+
+    CommandResult outcome(Command<?> command, Applied<?, ?> result, Meta meta, @Nullable ReplyBatcher answers) {
+        String name = command.getClass().getName();
+        if (result.reason() != null) {
+            return withoutDigest(
+                    ReplyLimits.declined(result.reason(), rejection(result.rejection(), name, meta, answers)));
+        }
+        if (result.reply() == null && machine.repliesVoid(command)) {
+            return withoutDigest(Reply.Replied.VOID);
+        }
+        if (result.reply() == null) {
+            // A lookup of a missing key easily returns null. That must not stop every replica permanently.
+            Reply.Unencodable none = ReplyLimits.none(name);
+            if (answers != null) {
+                answers.lost(meta.index(), name, new NullPointerException(none.why()));
+            }
+            return withoutDigest(none);
+        }
+        try {
+            return encoded(result.reply(), name, meta, answers);
+        } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
+            if (answers != null) {
+                answers.lost(meta.index(), name, thrown);
+            }
+            return withoutDigest(ReplyLimits.unencodable(name, ""));
+        }
+    }
+
+    /** A rejection whose value cannot be encoded keeps only its reason. */
+    private @Nullable Encoded rejection(
+            @Nullable Object value, String command, Meta meta, @Nullable ReplyBatcher answers) {
+        try {
+            return value == null ? null : codec.encode(value);
+        } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
+            if (answers != null) {
+                answers.lost(meta.index(), command, thrown);
+            }
+            return null;
+        }
+    }
+
+    /**
+     * A reply that fails verification is hashed like one that passes. The verdict may depend on the order of a hash
+     * collection, which differs between replicas that have not diverged.
+     */
+    private CommandResult encoded(Object value, String command, Meta meta, @Nullable ReplyBatcher answers) {
+        try {
+            return hashed(value, codec.encode(value), command);
+        } catch (Codec.CodecException e) {
+            Encoded refused = e.refused();
+            if (refused == null) {
+                throw e;
+            }
+            CommandResult unverified = hashed(value, refused, command);
+            if (answers != null) {
+                answers.lost(meta.index(), command, e);
+            }
+            return new CommandResult(
+                    ReplyLimits.unencodable(command, e.path()), unverified.kind(), unverified.digest());
+        }
+    }
+
+    private CommandResult hashed(Object value, Encoded encoded, String command) {
+        Reply reply = ReplyLimits.replied(encoded, command);
+        return reply instanceof Reply.Unencodable tooLarge
+                ? withoutDigest(tooLarge)
+                : new CommandResult(
+                        reply, Kind.REPLIED, chain.digest(encoded.manifest(), codec.canonical(value, encoded)));
+    }
+
+    /** Hashes only the kind of outcome, because an application may reword its rejections between versions. */
+    private static CommandResult withoutDigest(Reply reply) {
+        return new CommandResult(reply, Kind.carriedOut(reply), 0);
+    }
+}

@@ -1,0 +1,62 @@
+package io.murmuration.core.log;
+
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.Payload;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Holds the leader's next batch until the Machine has folded it in a dry run. At most one request is outstanding, and
+ * its result counts only if nothing else was appended meanwhile. Not thread-safe.
+ */
+final class DryRunGate {
+    /** The most entries in one request, so that the Machine answers health probes in between. */
+    static final int ENTRIES_MAX = 256;
+
+    private long number;
+    private boolean waiting;
+    private boolean continues;
+
+    boolean isWaiting() {
+        return waiting;
+    }
+
+    DryRun request(List<Entry> entries) {
+        waiting = true;
+        return new DryRun(++number, entries, continues);
+    }
+
+    /** Whether this is the awaited result. If so, its entries must be appended, or {@link #discard} be called. */
+    boolean accept(DryRun.Result result) {
+        if (!waiting || result.number() != number) {
+            return false;
+        }
+        waiting = false;
+        continues = true;
+        return true;
+    }
+
+    /** The log departs from the entries that the Machine has folded in its dry runs. */
+    void discard() {
+        waiting = false;
+        continues = false;
+    }
+
+    /** Replaces the entries that the result aborts. */
+    static List<Entry> decided(List<Entry> batch, DryRun.Result result) {
+        if (result.aborted().isEmpty()) {
+            return batch;
+        }
+        List<Entry> entries = new ArrayList<>(batch.size());
+        for (Entry entry : batch) {
+            ClientRpc.Reply.Aborted reply = result.aborted().get(entry.index());
+            entries.add(
+                    reply == null
+                            ? entry
+                            : new Entry(entry.id(), entry.timeMillis(), new Payload.Aborted(entry.payload(), reply)));
+        }
+        return List.copyOf(entries);
+    }
+}

@@ -1,0 +1,44 @@
+package io.murmuration.core.model;
+
+import io.murmuration.core.model.ClientRpc.Reply;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Asks the leader's Machine to fold entries that Log has not appended yet.
+ *
+ * @param number identifies the request within the term
+ * @param entries the entries that would follow the end of the log; at least one
+ * @param continues whether the log ends with the entries of the previous result
+ */
+public record DryRun(long number, List<Entry> entries, boolean continues) {
+    /** Copies the list. */
+    public DryRun {
+        entries = List.copyOf(entries);
+    }
+
+    /** {@return the index of the end of the log} */
+    public long previous() {
+        return entries.get(0).index() - 1;
+    }
+
+    /** Creates the result for the first {@code count} entries. */
+    public Result result(int count, Map<Long, Reply.Aborted> aborted) {
+        return new Result(entries.get(0).term(), number, count, aborted);
+    }
+
+    /**
+     * The result of a dry run.
+     *
+     * @param term the leader's term
+     * @param number the request's number
+     * @param count how many of the entries were folded and may be appended; at least one
+     * @param aborted the entries that must be logged as {@link Payload.Aborted}, by index
+     */
+    public record Result(long term, long number, int count, Map<Long, Reply.Aborted> aborted) {
+        /** Copies the map. */
+        public Result {
+            aborted = Map.copyOf(aborted);
+        }
+    }
+}

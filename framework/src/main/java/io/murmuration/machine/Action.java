@@ -1,0 +1,66 @@
+package io.murmuration.machine;
+
+import java.time.Duration;
+import java.util.Objects;
+
+/**
+ * A change to the group's timers or effects that a fold requests through {@link Applied}. It takes effect atomically
+ * with the fold's state.
+ *
+ * @since 0.1.0
+ */
+public sealed interface Action {
+    /** {@return the key of the timer or effect} */
+    String key();
+
+    /**
+     * Schedules a command, and replaces any timer with the same key.
+     *
+     * @param key identifies the timer within the group
+     * @param delay the time until the command is applied, measured in {@link Meta#elapsed}
+     * @param command the command
+     * @since 0.1.0
+     */
+    record Schedule(String key, Duration delay, Command<?> command) implements Action {
+        private static final Duration DELAY_MAX = Duration.ofDays(365_000);
+
+        /** Validates the key. A negative delay becomes zero, and one above 1,000 years is capped. */
+        public Schedule {
+            Keys.requireValid(key);
+            Objects.requireNonNull(command, "A timer needs a command.");
+            if (Objects.requireNonNull(delay, "A timer needs a delay.").isNegative()) {
+                delay = Duration.ZERO;
+            } else if (delay.compareTo(DELAY_MAX) > 0) {
+                delay = DELAY_MAX;
+            }
+        }
+    }
+
+    /**
+     * Cancels a timer, if it is pending.
+     *
+     * @param key the timer's key
+     * @since 0.1.0
+     */
+    record Cancel(String key) implements Action {
+        /** Validates the key. */
+        public Cancel {
+            Keys.requireValid(key);
+        }
+    }
+
+    /**
+     * Emits an effect.
+     *
+     * @param key effects with the same key are delivered in order, one at a time
+     * @param effect the value for the handler
+     * @since 0.1.0
+     */
+    record Emit(String key, Object effect) implements Action {
+        /** Validates the key. */
+        public Emit {
+            Keys.requireValid(key);
+            Objects.requireNonNull(effect, "The effect must not be null.");
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.murmuration.machine;
+
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options that were set on a {@link StateMachine.Builder}, for tests and tools.
+ *
+ * @param rejectsOnException whether an exception in a fold rejects its command instead of stopping the replica
+ * @param effects the classes of the effects that folds may emit
+ * @param backlog the limit of undelivered effects
+ * @param retention how long idempotency keys are kept
+ * @param version the highest machine version that these folds implement
+ * @param upgrade creates the command that is applied when the version rises, or null if there is none
+ * @since 0.1.0
+ */
+public record MachineOptions(
+        boolean rejectsOnException,
+        List<Class<?>> effects,
+        Backlog backlog,
+        Retention retention,
+        int version,
+        @Nullable Upgrade upgrade) {
+
+    /** Copies the list. */
+    public MachineOptions {
+        effects = List.copyOf(effects);
+    }
+
+    /** {@return whether the leader folds each command once before it logs it, so that it can still refuse it} */
+    public boolean needsDryRun() {
+        return rejectsOnException || !effects.isEmpty();
+    }
+
+    /**
+     * The limit of undelivered effects. One key may use a tenth of it.
+     *
+     * @param effects their maximum number
+     * @param bytes their maximum size
+     * @since 0.1.0
+     */
+    public record Backlog(int effects, long bytes) {
+        /** 100,000 effects and 64 MiB. */
+        public static final Backlog DEFAULT = new Backlog(100_000, 64L << 20);
+
+        /** Checks that both limits are positive. */
+        public Backlog {
+            if (effects < 1 || bytes < 1) {
+                throw new IllegalArgumentException("The limits of the effect backlog must be positive, but are "
+                        + effects + " effects and " + bytes + " bytes.");
+            }
+        }
+    }
+
+    /**
+     * The retention of idempotency keys.
+     *
+     * @param time how long a key is kept, measured in {@link Meta#elapsed}
+     * @param bytes the maximum size of all keys and their replies
+     * @since 0.1.0
+     */
+    public record Retention(Duration time, long bytes) {
+        /** 24 hours and 64 MiB. */
+        public static final Retention DEFAULT = new Retention(Duration.ofHours(24), 64L << 20);
+
+        /** Checks the ranges. */
+        public Retention {
+            if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(36_500)) > 0) {
+                throw new IllegalArgumentException(
+                        "Idempotency keys can be kept for 1 ms to 100 years, not for " + time + ".");
+            }
+            if (bytes < 4_096 || bytes > 1L << 30) {
+                throw new IllegalArgumentException("Idempotency keys can use 4 KiB to 1 GiB, not " + bytes + " bytes.");
+            }
+        }
+    }
+
+    /**
+     * Creates the command that migrates the state to a new machine version.
+     *
+     * @since 0.1.0
+     */
+    @FunctionalInterface
+    public interface Upgrade {
+        /**
+         * Creates the command. This must be a pure function, because it runs on every replica and at every replay.
+         *
+         * @param from the version until now
+         * @param to the version from this entry on, which may skip some
+         * @return a command that has a fold
+         */
+        Command<?> command(int from, int to);
+    }
+}
