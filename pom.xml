@@ -28,6 +28,7 @@
     <module>benchmarks</module>
     <module>examples/counter</module>
     <module>examples/bank</module>
+    <module>examples/inventory</module>
     <module>compatibility</module>
   </modules>
 
