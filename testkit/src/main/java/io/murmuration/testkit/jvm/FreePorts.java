@@ -6,9 +6,13 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds free ports on 127.0.0.1. They lie below the ephemeral port range, so an outgoing connection cannot take one
- * before a child binds it or while a killed child is down. A JVM never returns the same port twice. Thread-safe.
+ * before a child binds it or while a killed child is down. A JVM never returns the same port twice, nor one that
+ * another running JVM has returned. Thread-safe.
  *
  * @since 0.1.0
  */
@@ -30,6 +35,9 @@ public final class FreePorts {
     private static final int ROOM = 1_000;
 
     private static final Set<Integer> GIVEN = new HashSet<>();
+
+    /** A JVM locks the byte at each port that it returns, until it exits. Null if the file cannot be opened. */
+    private static final @Nullable FileChannel RESERVATIONS = openReservations();
 
     private FreePorts() {}
 
@@ -51,7 +59,7 @@ public final class FreePorts {
             int port = ThreadLocalRandom.current().nextInt(LOWEST, end);
             for (int tried = 0; tried < end - LOWEST && held.size() < count; tried++) {
                 port = port + 1 < end ? port + 1 : LOWEST;
-                ServerSocket socket = GIVEN.contains(port) ? null : listen(port);
+                ServerSocket socket = GIVEN.add(port) && reserve(port) ? listen(port) : null;
                 if (socket != null) {
                     held.add(socket);
                 }
@@ -60,9 +68,7 @@ public final class FreePorts {
                 throw new IllegalStateException("Only " + held.size() + " of " + count + " ports between " + LOWEST
                         + " and " + end + " are free on 127.0.0.1.");
             }
-            List<Integer> ports = held.stream().map(ServerSocket::getLocalPort).toList();
-            GIVEN.addAll(ports);
-            return ports;
+            return held.stream().map(ServerSocket::getLocalPort).toList();
         } finally {
             held.forEach(FreePorts::release);
         }
@@ -81,6 +87,25 @@ public final class FreePorts {
         }
         // If the ephemeral range leaves no room below it, use ports inside it and accept the risk of a collision.
         return ephemeral >= LOWEST + ROOM ? Math.min(ephemeral, HIGHEST) : HIGHEST;
+    }
+
+    private static @Nullable FileChannel openReservations() {
+        try {
+            Path file = Path.of(System.getProperty("java.io.tmpdir"), "murmuration-ports.lock");
+            return FileChannel.open(
+                    file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+        } catch (IOException ofAnotherUser) {
+            return null;
+        }
+    }
+
+    /** A port that another JVM has returned is unbound until its node starts, and while that node is down. */
+    private static boolean reserve(int port) {
+        try {
+            return RESERVATIONS == null || RESERVATIONS.tryLock(port, 1, false) != null;
+        } catch (IOException | OverlappingFileLockException unavailable) {
+            return true;
+        }
     }
 
     private static @Nullable ServerSocket listen(int port) {

@@ -46,6 +46,20 @@ final class FreePortsTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
+    void reservesAPortAgainstOtherProcesses() throws IOException {
+        int port = FreePorts.take(1).get(0);
+
+        // For example "1: POSIX ADVISORY WRITE pid device:inode first last".
+        assertThat(Files.readAllLines(Path.of("/proc/locks")))
+                .map(line -> line.split("\\s+", -1))
+                .filteredOn(lock ->
+                        lock[4].equals(String.valueOf(ProcessHandle.current().pid())))
+                .anyMatch(lock ->
+                        !lock[7].equals("EOF") && Long.parseLong(lock[6]) <= port && port <= Long.parseLong(lock[7]));
+    }
+
+    @Test
     void refusesToTakeNone() {
         assertThatThrownBy(() -> FreePorts.take(0)).hasMessageContaining("request 1 to 100");
     }
