@@ -34,6 +34,8 @@ public final class JvmCluster implements AutoCloseable {
             "-Xmx256m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
+            // The default costs two or three full collections while the classes are loaded.
+            "-XX:MetaspaceSize=128m",
             "-XX:-UsePerfData",
             "-Djava.net.preferIPv4Stack=true");
 
@@ -60,7 +62,7 @@ public final class JvmCluster implements AutoCloseable {
     }
 
     /**
-     * Creates an empty cluster in a new temporary directory. Once per JVM, after the first few children, this takes
+     * Creates an empty cluster in a new temporary directory. After the first few children, and rarely later, this takes
      * several seconds to build a CDS archive that makes later children start faster.
      *
      * @return the cluster, which the caller must close

@@ -96,8 +96,9 @@ public final class JvmNode {
         }
         runs++;
         // Custom options may be incompatible with the CDS archive, and the archive could distort a measurement.
-        boolean shares =
-                classPath == null && cluster.isSmall() && options.stream().noneMatch(option -> option.startsWith("-X"));
+        boolean shares = classPath == null
+                && cluster.isSmall()
+                && options.stream().noneMatch(option -> option.matches("-X(?!mx).*"));
         List<String> classes = shares
                 ? SharedClasses.OF_CHILDREN.options()
                 : List.of("-cp", Objects.requireNonNullElse(classPath, System.getProperty("java.class.path")));

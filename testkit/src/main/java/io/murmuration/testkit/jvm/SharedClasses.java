@@ -3,12 +3,14 @@ package io.murmuration.testkit.jvm;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
@@ -16,9 +18,10 @@ import java.util.jar.Manifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a CDS archive (class-data sharing, JEP 310) of the classes that the first children loaded, which nearly halves
- * the startup work of later ones. The archive is built once and deleted when this JVM exits. If it is missing or the
- * JVM refuses it, a child starts normally. Thread-safe.
+ * Builds a CDS archive (class-data sharing, JEP 310) of the classes that earlier children loaded, which nearly halves
+ * the startup work of later ones. It is built again when children load many classes that it lacks, such as those of an
+ * HTTP server, and deleted when this JVM exits. If it is missing or the JVM refuses it, a child starts normally.
+ * Thread-safe.
  *
  * <p>The JVM shares no classes if its class path contains a directory, so each directory is replaced by an empty jar
  * whose manifest points to it. Classes and resources resolve as before, in the same order, and only classes from jars
@@ -26,80 +29,121 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedClasses {
     /** Shared by all children of this JVM, which have the same class path. */
-    static final SharedClasses OF_CHILDREN = new SharedClasses();
+    static final SharedClasses OF_CHILDREN = new SharedClasses(1_500);
 
     /** The number of children after which the archive is built. It costs about as much as four starts save. */
     private static final int CHILDREN_MIN = 3;
 
+    private final int missingMin;
     private final String original = System.getProperty("java.class.path");
+    /** The class lists of the children since the last look at them. */
     private final List<Path> lists = new ArrayList<>();
-    private @Nullable Path folder;
-    private String classPath = original;
-    private boolean tried;
-    private boolean made;
+    /** The lines of all class lists, in the order of loading. */
+    private final Set<String> loaded = new LinkedHashSet<>();
 
-    /** The next child's class path options, which either use the archive or record the classes that it loads. */
+    private @Nullable Path folder;
+    private @Nullable Path archive;
+    private String classPath = original;
+    private int children;
+    private int archived;
+    private boolean failed;
+
+    /** Builds another archive once the children have loaded this many classes that the last one lacks. */
+    SharedClasses(int missingMin) {
+        this.missingMin = missingMin;
+    }
+
+    /** The next child's class path options, which use the archive and record the classes that the child loads. */
     synchronized List<String> options() {
-        if (made) {
+        List<String> options = new ArrayList<>();
+        if (!failed) {
+            record(options);
+        }
+        if (archive != null) {
             // A JVM that refuses the archive must not log that to the output that its parent reads.
-            return List.of("-cp", classPath, "-XX:SharedArchiveFile=" + archive(), "-Xlog:cds*=off");
+            options.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off"));
         }
-        if (tried) {
-            return List.of("-cp", classPath);
-        }
+        options.addAll(List.of("-cp", classPath));
+        return options;
+    }
+
+    private void record(List<String> options) {
         try {
             if (folder == null) {
                 folder = Files.createTempDirectory("murmuration-classes-");
                 folder.toFile().deleteOnExit();
                 classPath = withoutDirectories();
             }
-            Path list = temporary(lists.size() + ".classes");
+            Path list = temporary(children++ + ".classes");
             lists.add(list);
-            return List.of("-cp", classPath, "-XX:DumpLoadedClassList=" + list);
+            options.add("-XX:DumpLoadedClassList=" + list);
         } catch (IOException e) {
-            return List.of("-cp", failed(e));
+            fail(e);
         }
     }
 
-    /** Builds the archive once enough children have run, which takes seconds. Call it before starting more. */
+    /** Builds an archive if that pays off, which takes seconds. Call it before starting more children. */
     synchronized void make() {
-        if (tried || lists.size() < CHILDREN_MIN) {
+        if (failed || lists.size() < CHILDREN_MIN) {
             return;
         }
-        tried = true;
-        Path longest = lists.stream()
-                .max(Comparator.comparingLong(list -> list.toFile().length()))
-                .orElseThrow();
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xshare:dump", "-Xmx256m", "-XX:+UseSerialGC", "-cp", classPath));
-        command.addAll(List.of("-XX:SharedClassListFile=" + longest, "-XX:SharedArchiveFile=" + archive()));
         try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(Redirect.DISCARD)
-                    .start();
-            try {
-                made = process.waitFor(1, TimeUnit.MINUTES) && process.exitValue() == 0;
-            } finally {
-                process.destroyForcibly();
+            readLists();
+            if (archive == null || classesLoaded() - archived >= missingMin) {
+                dump();
             }
         } catch (IOException e) {
-            failed(e);
+            fail(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private String failed(IOException e) {
-        System.err.println("Child JVMs start without a CDS archive: " + e);
-        tried = true;
-        classPath = original;
-        return classPath;
+    private void readLists() throws IOException {
+        for (Path list : lists) {
+            String text = Files.exists(list) ? Files.readString(list, StandardCharsets.ISO_8859_1) : "";
+            // A child may have been killed in the middle of a line. Ids are only valid within one list, and only the
+            // classes of custom loaders, which have a source, refer to them.
+            text.substring(0, text.lastIndexOf('\n') + 1)
+                    .lines()
+                    .filter(line -> !line.contains(" source: "))
+                    .forEach(line -> loaded.add(line.split(" id: ", 2)[0]));
+            Files.deleteIfExists(list);
+        }
+        lists.clear();
     }
 
-    private Path archive() {
-        return temporary("classes.jsa");
+    /** Lines that start with {@code @} describe lambdas and method handles. */
+    private int classesLoaded() {
+        return (int) loaded.stream().filter(line -> !line.startsWith("@")).count();
+    }
+
+    /** Writes a new file, because running children have mapped the previous one. */
+    private void dump() throws IOException, InterruptedException {
+        Path list = Files.write(temporary("all.classes"), loaded, StandardCharsets.ISO_8859_1);
+        Path next = temporary(children + ".jsa");
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-Xshare:dump", "-Xmx256m", "-XX:+UseSerialGC", "-cp", classPath));
+        command.addAll(List.of("-XX:SharedClassListFile=" + list, "-XX:SharedArchiveFile=" + next));
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(Redirect.DISCARD)
+                .start();
+        try {
+            if (!process.waitFor(2, TimeUnit.MINUTES) || process.exitValue() != 0) {
+                throw new IOException("java -Xshare:dump failed or took over two minutes");
+            }
+        } finally {
+            process.destroyForcibly();
+        }
+        archive = next;
+        archived = classesLoaded();
+    }
+
+    private void fail(IOException e) {
+        System.err.println("Child JVMs start without a new CDS archive: " + e);
+        failed = true;
     }
 
     private Path temporary(String name) {

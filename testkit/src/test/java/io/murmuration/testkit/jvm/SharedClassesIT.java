@@ -19,7 +19,7 @@ final class SharedClassesIT {
     /** How the JVM names a CDS archive as the source of a class. */
     private static final String SHARED = "source: shared objects file";
 
-    private final SharedClasses classes = new SharedClasses();
+    private final SharedClasses classes = new SharedClasses(100);
 
     @TempDir
     private Path folder;
@@ -39,6 +39,25 @@ final class SharedClassesIT {
 
         assertThat(loaded(printed, JarMain.OF_A_JAR)).contains(SHARED);
         assertThat(loaded(printed, JarMain.class.getName())).contains("test-classes");
+    }
+
+    @Test
+    void theArchiveIsBuiltAgainOnlyWhenManyClassesAreMissing() {
+        Path first = archive();
+        for (int i = 1; i <= 3; i++) {
+            run();
+        }
+        classes.make();
+        assertThat(archive()).isEqualTo(first);
+
+        for (int i = 1; i <= 3; i++) {
+            assertThat(loaded(run("json"), JarMain.MAPPER)).doesNotContain(SHARED);
+        }
+        classes.make();
+
+        String printed = run("json");
+        assertThat(loaded(printed, JarMain.MAPPER)).contains(SHARED);
+        assertThat(loaded(printed, JarMain.OF_A_JAR)).contains(SHARED);
     }
 
     @Test
@@ -69,11 +88,12 @@ final class SharedClassesIT {
     }
 
     /** What a child prints, with each class that it loads. */
-    private String run() {
+    private String run(String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(classes.options());
         command.addAll(List.of("-Xlog:class+load", JarMain.class.getName()));
+        command.addAll(List.of(arguments));
         JvmProcess child = JvmProcess.start("child", command, folder.resolve("out"), folder.resolve("err"));
         try {
             child.awaitReady(LONG);
@@ -87,11 +107,16 @@ final class SharedClassesIT {
     /** A child that loads a class of a jar. */
     static final class JarMain {
         static final String OF_A_JAR = "org.assertj.core.api.Assertions";
+        /** Loaded, with hundreds of others, if there is an argument. */
+        static final String MAPPER = "com.fasterxml.jackson.databind.ObjectMapper";
 
         private JarMain() {}
 
         public static void main(String[] args) throws Exception {
             Class.forName(OF_A_JAR);
+            if (args.length > 0) {
+                Class.forName(MAPPER).getConstructor().newInstance();
+            }
             JvmChild.endWithParent();
             JvmChild.ready("");
             Thread.currentThread().join();
