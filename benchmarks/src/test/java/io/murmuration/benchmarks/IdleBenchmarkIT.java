@@ -24,6 +24,7 @@ final class IdleBenchmarkIT {
                 "--warm-up=1",
                 "--dir=" + folder,
                 "-J-Dany.property=of a node",
+                "-J-XX:TieredStopAtLevel=1",
                 "-J-XX:+UseParallelGC");
 
         assertThat(code).as(out.toString()).isZero();

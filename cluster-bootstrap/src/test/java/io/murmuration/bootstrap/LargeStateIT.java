@@ -30,18 +30,19 @@ final class LargeStateIT {
 
     @Test
     void thirtyMebibytesTravelWithoutAChangeOfTerm() throws Exception {
-        travels(30, "-Xmx512m");
+        // The run is too short for C2, which would only take CPU from the nodes.
+        travels(30, "-Xmx512m", "-XX:TieredStopAtLevel=1");
     }
 
     @Test
     @Tag("slow")
     void fiveHundredMebibytesTravelWithoutAChangeOfTerm() throws Exception {
-        travels(500, "-Xmx3g");
+        travels(500, "-Xmx3g", "-XX:TieredStopAtLevel=4");
     }
 
-    private void travels(int mebibytes, String heap) throws Exception {
+    private void travels(int mebibytes, String heap, String compiler) throws Exception {
         try (JvmCluster cluster = JvmCluster.create()) {
-            cluster.options(heap, "-XX:+UseG1GC", "-XX:-UsePerfData", "-Djava.net.preferIPv4Stack=true");
+            cluster.options(heap, compiler, "-XX:+UseG1GC", "-XX:-UsePerfData", "-Djava.net.preferIPv4Stack=true");
             TallyNodes nodes = new TallyNodes(
                     cluster,
                     BlocksNode.class,

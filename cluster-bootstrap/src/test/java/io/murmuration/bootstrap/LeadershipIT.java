@@ -157,7 +157,7 @@ final class LeadershipIT {
     /** T is so long that an election after a timeout would be too late. */
     @Test
     void leaderThatIsKilledIsNotWaitedOut() throws Exception {
-        Duration patience = Duration.ofSeconds(20);
+        Duration patience = Duration.ofSeconds(8);
         TallyNodes nodes =
                 new TallyNodes(cluster, Faults.class, "-Dmurmuration.election-timeout=" + patience.toSeconds() + "s");
         cluster.run(() -> {

@@ -63,6 +63,7 @@ final class SnapshotIT {
     @Test
     void aFollowerThatWasAwayForLongerThanTheLogTakesASnapshotWhileWritersGoOn() throws Exception {
         cluster.run(() -> {
+            warmUp();
             JvmNode leader = nodes.leader(nodes.all());
             JvmNode follower = nodes.others(leader).get(0);
             long term = TallyNodes.status(leader, "term");
@@ -153,6 +154,14 @@ final class SnapshotIT {
             assertThat(nodes.all()).allMatch(node -> TallyNodes.status(node, "snapshot") > 0);
             assertThat(nodes.all()).noneMatch(node -> node.printed().contains(PULLS));
         });
+    }
+
+    /** A JVM answers heartbeats late in its first second of load, which matters once only one follower is left. */
+    private void warmUp() {
+        nodes.all().forEach(node -> load(node, "warm"));
+        nodes.all().forEach(SnapshotIT::awaitNewSnapshot);
+        end();
+        loads.clear();
     }
 
     private void load(JvmNode node, String run) {
