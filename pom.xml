@@ -100,7 +100,7 @@
     <nullaway.checks.17>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.murmuration</nullaway.checks.17>
     <nullaway.checks>${nullaway.checks.17}</nullaway.checks>
     <!-- Small heaps and one collector thread: several JVMs share the machine in an *IT. -->
-    <test.jvm.args.17>-Xmx512m -XX:+UseSerialGC -Djava.net.preferIPv4Stack=true</test.jvm.args.17>
+    <test.jvm.args.17>-Xmx512m -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djava.net.preferIPv4Stack=true</test.jvm.args.17>
     <test.jvm.args>${test.jvm.args.17}</test.jvm.args>
     <!-- JUnit tags. The profiles "extended" and "slow" each run the tests with their tag, and only those. -->
     <test.tags>!extended &amp; !slow</test.tags>
@@ -457,6 +457,8 @@
           <version>${maven-surefire.version}</version>
           <configuration>
             <argLine>${test.jvm.args}</argLine>
+            <!-- Most unit tests use one thread, or wait. -->
+            <forkCount>2</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.tags}</groups>
             <!-- A backstop for a test that ignores its own timeout. -->
@@ -478,7 +480,7 @@
             <!-- Use the classes instead of the jar, so that an *IT also runs without packaging. -->
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <groups>${test.tags}</groups>
-            <forkedProcessTimeoutInSeconds>2700</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>4800</forkedProcessTimeoutInSeconds>
             <properties>
               <!-- Only tests that opt in run in parallel; the default is one thread. -->
               <configurationParameters>

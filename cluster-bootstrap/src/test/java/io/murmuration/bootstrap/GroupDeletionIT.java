@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("extended")
+@Tag("parallel")
 class GroupDeletionIT {
 
     private Installation nodes;

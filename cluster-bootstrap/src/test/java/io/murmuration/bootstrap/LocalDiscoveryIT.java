@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Discovery among nodes in the test's JVM. */
 @Tag("extended")
+@Tag("parallel")
 final class LocalDiscoveryIT {
     private static final String LOOKUP = "-Dpekko.management.cluster.bootstrap.contact-point-discovery.";
 

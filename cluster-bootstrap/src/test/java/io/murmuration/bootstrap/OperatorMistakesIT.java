@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Mistakes with data directories and settings are reported, and the documented remedies work. */
 @Tag("extended")
+@Tag("parallel")
 class OperatorMistakesIT {
 
     private Installation nodes;

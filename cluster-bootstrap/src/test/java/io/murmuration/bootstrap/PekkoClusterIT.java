@@ -31,6 +31,7 @@ import scala.Option;
 
 /** Quarantines, dead clients and restarted seed nodes, with nodes in this JVM that find each other by their cluster. */
 @Tag("extended")
+@Tag("parallel")
 final class PekkoClusterIT {
     private static final Duration LONG = TallyNodes.LONG;
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Recovers a group that has lost its majority with the command-line tool. */
 @Tag("extended")
+@Tag("parallel")
 class RecoverIT {
     @TempDir
     Path root;

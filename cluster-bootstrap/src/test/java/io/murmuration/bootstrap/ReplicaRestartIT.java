@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A failed replica restarts within the same process and rejoins its group (fence rule F5). */
 @Tag("extended")
+@Tag("parallel")
 class ReplicaRestartIT {
     /** How many folds of {@link Poison} still fail, on whichever nodes come first. */
     private static final AtomicInteger FAILURES = new AtomicInteger();

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Takes backups, and restores them with the command-line tool. */
 @Tag("extended")
+@Tag("parallel")
 class RestoreIT {
     @TempDir
     Path root;

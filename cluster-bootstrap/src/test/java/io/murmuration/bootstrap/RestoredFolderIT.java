@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose data directory was wrongly restored from an older copy reports that it does not count as a member. */
 @Tag("extended")
+@Tag("parallel")
 final class RestoredFolderIT {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final List<String> NAMES = List.of("n1", "n2", "n3");

@@ -43,6 +43,7 @@ import scala.Option;
 
 /** Three nodes with mutual TLS in the test's JVM. */
 @Tag("extended")
+@Tag("parallel")
 final class TlsClusterIT {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final List<Integer> ALL = List.of(1, 2, 3);

@@ -11,9 +11,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.zip.Checksum;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Crashes a scripted run at every disk operation and checks the recovered contents. */
 final class CrashAtEveryOperationTest {
@@ -21,6 +23,7 @@ final class CrashAtEveryOperationTest {
     private static final int STEPS = 28;
 
     @Test
+    @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void losesNothingConfirmedWhereverTheProcessOrThePowerFails() {
         JournalScript script = new JournalScript(11, STEPS);
         FaultyDisk whole = JournalScript.emptyDisk();

@@ -16,7 +16,9 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The bank as plain Java, and on five simulated nodes of which any may fail at any time. */
 class LedgerSimulationTest {
@@ -50,6 +52,7 @@ class LedgerSimulationTest {
     }
 
     @Test
+    @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void losesNoMoneyWhateverFails() {
         SimulatedCluster<Ledger> bank = SimulatedCluster.of(Ledger.machine())
                 .nodes(5)
