@@ -22,6 +22,7 @@ final class LogRouter implements Port {
     private final ReplicaHost host;
     private Members announced = Members.NONE;
     private int announcedLevel = FeatureLevel.BASE;
+    private int machineVersion;
 
     LogRouter(ReplicaId replica, ReplicatedLog core, ReplicaHost host) {
         this.replica = replica;
@@ -53,6 +54,7 @@ final class LogRouter implements Port {
 
     /** Also called for the first fence, because the configuration at start is not reported as a change. */
     private void announce(Members members) {
+        machineVersion = members.machineVersion();
         if (members.featureLevel() != announcedLevel) {
             announcedLevel = members.featureLevel();
             host.toGroup(new GroupMessage.LevelIs(announcedLevel, members.predecessors()));
@@ -86,7 +88,16 @@ final class LogRouter implements Port {
                         effect.members()
                                 .bare()
                                 .withFeatureLevel(effect.members().featureLevel())
-                                .withPredecessors(effect.members().predecessors()));
+                                .withPredecessors(effect.members().predecessors())
+                                .withMachineVersion(effect.members().machineVersion()));
+        if (effect.members().machineVersion() > machineVersion) {
+            host.log()
+                    .info(
+                            "{} activates a machine version (all members have confirmed it) version={} index={}",
+                            name(),
+                            effect.members().machineVersion(),
+                            effect.index());
+        }
         announce(effect.members());
         host.toElection(new ElectionMessage.MembersChanged(effect.members(), effect.index(), effect.mayStand()));
     }

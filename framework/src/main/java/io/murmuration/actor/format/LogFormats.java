@@ -29,6 +29,9 @@ final class LogFormats {
     /** The first version of {@link AppendEntries} that ends with a nonce. */
     private static final int WITH_NONCE = 5;
 
+    /** The version of a level's confirmation, and of the request for it, that covers the machine version. */
+    private static final int WITH_MACHINE_VERSION = 2;
+
     private LogFormats() {}
 
     /** {@return a format for each {@link LogRpc}} */
@@ -44,8 +47,10 @@ final class LogFormats {
                 Format.first("at", TypesKnown.class, LogFormats::write, LogFormats::typesKnown),
                 Format.first("so", SnapshotOffer.class, LogFormats::write, LogFormats::offer),
                 Format.first("ad", Distrusted.class, LogFormats::write, LogFormats::distrusted),
-                Format.first("lq", LogRpc.ConfirmLevel.class, LogFormats::write, LogFormats::confirmLevel),
-                Format.first("lc", LogRpc.LevelConfirmed.class, LogFormats::write, LogFormats::levelConfirmed));
+                Format.first("lq", LogRpc.ConfirmLevel.class, LogFormats::write, LogFormats::confirmLevel)
+                        .withNextVersionIf(LogRpc.ConfirmLevel::asksVersion),
+                Format.first("lc", LogRpc.LevelConfirmed.class, LogFormats::write, LogFormats::levelConfirmed)
+                        .withNextVersionIf(message -> message.machineVersion() > 0));
     }
 
     /** {@return a format for each {@link MachineRpc}} */
@@ -165,17 +170,24 @@ final class LogFormats {
     }
 
     private static LogRpc.ConfirmLevel confirmLevel(BinaryInput in) {
-        return new LogRpc.ConfirmLevel(in.number(), in.number());
+        return new LogRpc.ConfirmLevel(in.number(), in.number(), in.version() >= WITH_MACHINE_VERSION);
     }
 
     private static void write(BinaryOutput out, LogRpc.LevelConfirmed message) {
         out.number(message.term());
         out.number(message.sequence());
         out.number(message.featureLevel());
+        if (message.machineVersion() > 0) {
+            out.number(message.machineVersion());
+        }
     }
 
     private static LogRpc.LevelConfirmed levelConfirmed(BinaryInput in) {
-        return new LogRpc.LevelConfirmed(in.number(), in.number(), Math.toIntExact(in.number()));
+        return new LogRpc.LevelConfirmed(
+                in.number(),
+                in.number(),
+                Math.toIntExact(in.number()),
+                in.version() >= WITH_MACHINE_VERSION ? Math.toIntExact(in.number()) : 0);
     }
 
     private static void write(BinaryOutput out, SnapshotId id) {

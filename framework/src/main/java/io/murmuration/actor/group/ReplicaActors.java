@@ -129,6 +129,7 @@ final class ReplicaActors implements GroupDriver.Host {
         SnapshotCoder coder = SnapshotCoder.of(
                 replica,
                 context.codec(),
+                context.group().machine().options(),
                 RecoveredState.succession(replica, context.group().machine(), context.codec(), founded));
         snapshots = watch(SnapshotsActor.spawn(actor, "snapshots-behind", replica, coder));
         snapshots.tell(
@@ -166,7 +167,7 @@ final class ReplicaActors implements GroupDriver.Host {
                 LogActor.create(
                         lean.with(journal),
                         context.codec(),
-                        context.group().machine().options().needsDryRun(),
+                        context.group().machine().options(),
                         state.withoutState()),
                 "log-behind",
                 same);
@@ -204,7 +205,8 @@ final class ReplicaActors implements GroupDriver.Host {
         all.gateway().tell(new GatewayMessage.ReplicaUp(lean.id(), all, activity));
         if (state.withoutState()) {
             // This must precede the first fence, with which the log announces a configuration that may be newer.
-            all.snapshots().tell(SnapshotsMessage.Seed.of(state.point().recovered(), lean.self()));
+            all.snapshots()
+                    .tell(SnapshotsMessage.Seed.of(state.point().recovered(), lean.self()));
         }
         all.election().tell(all);
         context.inbound().leadTo(all);

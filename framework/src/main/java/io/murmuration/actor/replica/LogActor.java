@@ -9,6 +9,7 @@ import io.murmuration.core.log.Capabilities;
 import io.murmuration.core.log.LogSettings;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Codec;
+import io.murmuration.machine.MachineOptions;
 import java.util.Map;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -25,11 +26,11 @@ public final class LogActor {
      * Creates the log of a replica.
      *
      * @param codec knows the types of the group's commands
-     * @param dryRuns whether the state machine must fold each batch before the leader appends it
+     * @param options the options of the group's state machine
      * @param machineWithoutState whether the state machine waits for another node's snapshot
      */
     public static Behavior<LogMessage> create(
-            ReplicaContext context, Codec codec, boolean dryRuns, boolean machineWithoutState) {
+            ReplicaContext context, Codec codec, MachineOptions options, boolean machineWithoutState) {
         ReplicatedLog core = new ReplicatedLog(
                 context.self(),
                 new LogSettings(
@@ -45,7 +46,8 @@ public final class LogActor {
                                 codec::featureLevel,
                                 codec::partsOf,
                                 sharedSettings(context.settings()),
-                                dryRuns)),
+                                options.needsDryRun(),
+                                options.version())),
                 context.recovered());
         if (machineWithoutState) {
             core.machineWithoutState();

@@ -4,7 +4,9 @@ import io.murmuration.GroupSettings;
 import io.murmuration.actor.SnapshotsMessage.Paused;
 import io.murmuration.actor.format.MalformedException;
 import io.murmuration.actor.format.SnapshotFormat;
+import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.MachineVersions;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.EntryId;
@@ -13,10 +15,12 @@ import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.SuccessorSnapshot;
 import io.murmuration.core.model.Verification;
+import io.murmuration.machine.MachineOptions;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,12 +51,25 @@ public record SnapshotCoder(
         });
     }
 
-    /** Creates the coder for a group's Machine. It verifies each snapshot that it encodes. */
+    /**
+     * Creates the coder for a group's Machine. It verifies each snapshot that it encodes. It checks a snapshot's
+     * machine version before it decodes the state, which may have types that an older release lacks.
+     */
     public static SnapshotCoder of(
-            ReplicaContext replica, Codec codec, BiFunction<SuccessorSnapshot, @Nullable Image<?>, Image<?>> succeed) {
+            ReplicaContext replica,
+            Codec codec,
+            MachineOptions options,
+            BiFunction<SuccessorSnapshot, @Nullable Image<?>, Image<?>> succeed) {
         return new SnapshotCoder(
                 image -> verified((Image<?>) image, replica, codec),
-                snapshot -> Image.of(snapshot, codec),
+                snapshot -> {
+                    MachineVersions.requireImplemented(
+                            replica.group(),
+                            snapshot.last().index(),
+                            options,
+                            snapshot.managed().version());
+                    return Image.of(snapshot, codec);
+                },
                 replica.settings().snapshotBytesMax(),
                 image -> codec.isImmutable(((Image<?>) image).state()),
                 succeed);
@@ -78,6 +95,25 @@ public record SnapshotCoder(
                 result.failure(),
                 image.last());
         return result.encoded();
+    }
+
+    /**
+     * Wraps background work that decodes a snapshot. If this node's state machine is too old for it, the continuation
+     * throws and so stops the replica, because no other snapshot would help.
+     */
+    static Supplier<Runnable> stoppingIfTooOld(Supplier<Runnable> decoding) {
+        return () -> {
+            try {
+                return decoding.get();
+            } catch (FoldFailed failure) {
+                if (!failure.machineTooOld()) {
+                    throw failure;
+                }
+                return () -> {
+                    throw failure;
+                };
+            }
+        };
     }
 
     /** An encoded snapshot and its checksum. */

@@ -65,14 +65,14 @@ final class SnapshotFinder {
     private void decode(SelectedSnapshot found) {
         long index = found.metadata().sequenceNr();
         background.run(
-                () -> {
+                SnapshotCoder.stoppingIfTooOld(() -> {
                     SnapshotsMessage.Stored stored = decoded(index, found.snapshot());
                     return () -> {
                         context.recorder()
                                 .snapshotRecovered(index, found.metadata().timestamp());
                         answer.accept(stored);
                     };
-                },
+                }),
                 why -> () -> {
                     String skipReason =
                             "The snapshot at index " + index + " of " + id + " cannot be used (" + why + ").";

@@ -10,6 +10,7 @@ import io.murmuration.actor.driver.SnapshotsDriver;
 import io.murmuration.actor.replica.SnapshotCoder.Bytes;
 import io.murmuration.actor.replica.SnapshotCoder.Content;
 import io.murmuration.actor.transport.ChunkSize;
+import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.SnapshotRpc.Held;
@@ -327,10 +328,10 @@ public final class SnapshotsActor {
         @Override
         public void decode(Effect.Decode effect) {
             background.run(
-                    () -> {
+                    SnapshotCoder.stoppingIfTooOld(() -> {
                         Content content = coder.fromBytes(context.id(), effect.bytes());
                         return () -> running().decoded(content.last(), content.members(), content.image());
-                    },
+                    }),
                     why -> () -> running().undecodable(why));
         }
 
@@ -410,6 +411,8 @@ public final class SnapshotsActor {
         private void guarded(Runnable action) {
             try {
                 errorGuard.run(action);
+            } catch (FoldFailed tooOld) {
+                fail(String.valueOf(tooOld.getMessage()), tooOld);
             } catch (RuntimeException e) {
                 fail("The snapshot actor of " + persistenceId() + " failed.", e);
             }

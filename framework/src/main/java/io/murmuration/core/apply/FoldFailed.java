@@ -1,10 +1,14 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Members;
+import io.murmuration.machine.MachineOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Signals that this node cannot apply a committed command, because it cannot be decoded or its fold threw. The replica
- * stops. It never skips the entry, because it would then diverge from the replicas that applied it.
+ * Signals that this node cannot apply a committed command, because it cannot be decoded, its fold threw, or it needs a
+ * newer machine version. The replica stops. It never skips the entry, because it would then diverge from the replicas
+ * that applied it.
  */
 public final class FoldFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -12,6 +16,7 @@ public final class FoldFailed extends RuntimeException {
     private final String group;
     private final long index;
     private final String command;
+    private final String problem;
     private boolean foldThrew;
 
     /**
@@ -24,12 +29,20 @@ public final class FoldFailed extends RuntimeException {
      * @param cause the exception that was thrown
      */
     FoldFailed(String group, long index, String command, String what, Throwable cause) {
-        super(
+        this(
+                group,
+                index,
+                command,
                 "Group " + group + ": the command " + command + " at index " + index + " " + what + ": "
-                        + describe(cause)
-                        + ". A committed entry is never skipped, so this replica stops;"
-                        + " deploy a version that can apply it.",
+                        + describe(cause) + ".",
+                "A committed entry is never skipped, so this replica stops; deploy a version that can apply it.",
                 cause);
+    }
+
+    private FoldFailed(
+            String group, long index, String command, String problem, String remedy, @Nullable Throwable cause) {
+        super(problem + " " + remedy, cause);
+        this.problem = problem;
         this.group = group;
         this.index = index;
         this.command = command;
@@ -40,6 +53,44 @@ public final class FoldFailed extends RuntimeException {
         FoldFailed failure = new FoldFailed(group, index, command, "could not be folded", cause);
         failure.foldThrew = true;
         return failure;
+    }
+
+    /** Creates the exception for an entry or a snapshot of a machine version that this node does not implement. */
+    static FoldFailed tooOld(String group, long index, int active, int implemented) {
+        return new FoldFailed(
+                group,
+                index,
+                "machine version " + active,
+                "Group " + group + " is at machine version " + active + " at index " + index
+                        + ", but this node's state machine has version " + implemented + ".",
+                "An activated version is never lowered, so this replica stops and keeps its data; deploy a release"
+                        + " with version " + active + " or higher.",
+                null);
+    }
+
+    /** {@return whether this node does not implement the group's machine version} */
+    public boolean machineTooOld() {
+        return getCause() == null;
+    }
+
+    /**
+     * Decides whether the replica continues without a state until another member's snapshot includes the entry. Under
+     * the rejection policy, the fold did not throw in the leader's dry run, so a member is likely to have applied it.
+     *
+     * @param options the options of this node's state machine
+     * @param members the current configuration
+     * @param node this node's name
+     * @return false if the replica must stop instead
+     */
+    public boolean needsSnapshot(MachineOptions options, Members members, String node) {
+        return foldThrew
+                && options.rejectsOnException()
+                && members.everyone().anyMatch(peer -> !peer.node().equals(node));
+    }
+
+    /** {@return the message without the remedy} */
+    public String problem() {
+        return problem;
     }
 
     /** {@return whether the command was decoded, and its fold failed} */

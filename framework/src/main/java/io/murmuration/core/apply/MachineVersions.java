@@ -7,8 +7,23 @@ import io.murmuration.machine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a machine version that the group activates, and creates the command that migrates the state. */
-final class MachineVersions {
+public final class MachineVersions {
     private MachineVersions() {}
+
+    /**
+     * Checks that this node can continue from an entry or a snapshot.
+     *
+     * @param group the group's name
+     * @param index the index of the entry or snapshot
+     * @param options the options of this node's state machine
+     * @param active the machine version at that index
+     * @throws FoldFailed if the state machine does not implement the version
+     */
+    public static void requireImplemented(String group, long index, MachineOptions options, int active) {
+        if (active > options.version()) {
+            throw FoldFailed.tooOld(group, index, active, options.version());
+        }
+    }
 
     /**
      * Returns the encoded upgrade command, or null if the state machine has none.
@@ -18,14 +33,7 @@ final class MachineVersions {
     static @Nullable Encoded upgrade(String group, long index, StateMachine<?> machine, Codec codec, int from, int to) {
         MachineOptions options = machine.options();
         String name = "that activates machine version " + to;
-        if (to > options.version()) {
-            throw new FoldFailed(
-                    group,
-                    index,
-                    name,
-                    "could not be applied",
-                    new IllegalStateException("this node's state machine has version " + options.version()));
-        }
+        requireImplemented(group, index, options, to);
         try {
             return options.upgrade() == null
                     ? null

@@ -17,6 +17,7 @@ import java.util.function.ToIntFunction;
  * @param partsOf see {@link Codec#partsOf}
  * @param sharedSettings the settings that must be equal on all members, by key
  * @param dryRuns whether the Machine must fold each batch before the leader appends it
+ * @param machineVersion the highest machine version that this node's state machine implements
  */
 public record Capabilities(
         int featureLevel,
@@ -24,7 +25,8 @@ public record Capabilities(
         ToIntFunction<Encoded> levelOf,
         Function<Encoded, Set<String>> partsOf,
         Map<String, String> sharedSettings,
-        boolean dryRuns) {
+        boolean dryRuns,
+        int machineVersion) {
 
     /** Never activates a feature level, and identifies a command by its manifest alone. */
     public static final Capabilities NONE = new Capabilities(
@@ -34,6 +36,17 @@ public record Capabilities(
     public Capabilities {
         typeParts = Set.copyOf(typeParts);
         sharedSettings = Map.copyOf(sharedSettings);
+    }
+
+    /** Creates the capabilities of a state machine without a version. */
+    public Capabilities(
+            int featureLevel,
+            Set<String> typeParts,
+            ToIntFunction<Encoded> levelOf,
+            Function<Encoded, Set<String>> partsOf,
+            Map<String, String> sharedSettings,
+            boolean dryRuns) {
+        this(featureLevel, typeParts, levelOf, partsOf, sharedSettings, dryRuns, 0);
     }
 
     /** Creates the capabilities of a state machine without options. */

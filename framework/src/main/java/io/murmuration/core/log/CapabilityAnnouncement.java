@@ -13,14 +13,20 @@ import java.util.regex.Pattern;
  *
  * @param names manifests and type parts; empty if the follower does not list them
  * @param featureLevel the highest level that the follower allows
+ * @param machineVersion the highest machine version that it implements
  * @param settings its settings that must be equal on all members, by key
  */
-record CapabilityAnnouncement(Set<String> names, int featureLevel, Map<String, String> settings) {
+record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVersion, Map<String, String> settings) {
 
     private static final String SETTING = "setting:";
 
     private static final String LEVEL = "feature-level=";
     private static final Pattern LEVEL_NAME = Pattern.compile(LEVEL + "[0-9]{1,9}");
+
+    /** Written as a setting, so that an older build does not take it for the name of a type. */
+    private static final String VERSION = SETTING + "machine-version=";
+
+    private static final Pattern VERSION_NAME = Pattern.compile(VERSION + "[0-9]{1,10}");
 
     /** This node's announcement. Type parts are left out if they would not fit into a message. */
     static CapabilityAnnouncement of(LogSettings settings) {
@@ -30,6 +36,7 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, Map<String, S
         return new CapabilityAnnouncement(
                 fits ? names : settings.types(),
                 settings.capabilities().featureLevel(),
+                settings.capabilities().machineVersion(),
                 settings.capabilities().sharedSettings());
     }
 
@@ -37,9 +44,12 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, Map<String, S
         Set<String> names = new HashSet<>();
         Map<String, String> settings = new HashMap<>();
         int level = FeatureLevel.BASE;
+        int version = 0;
         for (String name : received) {
             if (name.startsWith(LEVEL) && LEVEL_NAME.matcher(name).matches()) {
                 level = Integer.parseInt(name.substring(LEVEL.length()));
+            } else if (name.startsWith(VERSION) && VERSION_NAME.matcher(name).matches()) {
+                version = (int) Math.min(Integer.MAX_VALUE, Long.parseLong(name.substring(VERSION.length())));
             } else if (name.startsWith(SETTING) && name.contains("=")) {
                 int equals = name.indexOf('=');
                 settings.put(name.substring(SETTING.length(), equals), name.substring(equals + 1));
@@ -47,7 +57,7 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, Map<String, S
                 names.add(name);
             }
         }
-        return new CapabilityAnnouncement(names, level, settings);
+        return new CapabilityAnnouncement(names, level, version, settings);
     }
 
     /** The set to send; empty if there is nothing to announce. */
@@ -55,6 +65,9 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, Map<String, S
         Set<String> all = new HashSet<>(names);
         if (featureLevel > FeatureLevel.BASE) {
             all.add(LEVEL + featureLevel);
+        }
+        if (machineVersion > 0) {
+            all.add(VERSION + machineVersion);
         }
         settings.forEach((key, value) -> all.add(SETTING + key + "=" + value));
         return all;

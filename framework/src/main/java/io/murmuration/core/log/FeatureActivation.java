@@ -1,16 +1,20 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.Deadline;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Raises the group's feature level when every member, learners included, allows a higher one. Not thread-safe.
+ * Raises the group's feature level and machine version when every member, learners included, allows a higher one. Not
+ * thread-safe.
  *
  * <p>Announcements only start the attempt: a member may have been stopped and rolled back since it sent one. The leader
  * then asks all members, and appends the activation only if all of them confirm within one election timeout. The
@@ -24,16 +28,20 @@ final class FeatureActivation {
     /** After this many incomplete rounds, silent members are not asked again until they announce again. */
     static final int ROUNDS_MAX = 5;
 
+    /** The sequence number of a request outside the rounds. Its response counts only as an announcement. */
+    static final long NO_ROUND = 0;
+
     private static final long NOT_BLOCKED = -1;
 
     private final LogState state;
     private final long term;
     private final BooleanSupplier mayAppend;
     private final MembershipCoordinator.Appender appender;
-    private final int allowed;
+    private final Support allowed;
     private final long announcedBy;
-    private final Map<Peer, Integer> announced = new HashMap<>();
-    private final Map<Peer, Integer> confirmed = new HashMap<>();
+    private final Map<Peer, Support> announced = new HashMap<>();
+    private final Map<Peer, Support> confirmed = new HashMap<>();
+    private final Set<Peer> askedForVersion = new HashSet<>();
     private long round;
     private long roundEnds = Deadline.NEVER;
     private int incompleteRounds;
@@ -46,12 +54,12 @@ final class FeatureActivation {
         this.term = term;
         this.mayAppend = mayAppend;
         this.appender = appender;
-        this.allowed = state.settings().capabilities().featureLevel();
+        this.allowed = Support.of(state.settings().capabilities());
         this.announcedBy = now + ANNOUNCE_TIMEOUTS * state.settings().timeoutNanos();
     }
 
-    void announced(Peer peer, int level, long now) {
-        announced.put(peer, level);
+    void announced(Peer peer, Support support, long now) {
+        announced.put(peer, support);
         if (!confirmed.containsKey(peer)) {
             // It may have missed the current round, and will not announce again while the group is quiescent.
             incompleteRounds = 0;
@@ -61,27 +69,58 @@ final class FeatureActivation {
     }
 
     void confirmed(Peer peer, LogRpc.LevelConfirmed answer, long now) {
+        Support support = new Support(answer.featureLevel(), answer.machineVersion());
+        if (answer.sequence() == NO_ROUND) {
+            announced(peer, support, now);
+            return;
+        }
         if (answer.sequence() == round) {
-            confirmed.put(peer, answer.featureLevel());
-            announced(peer, answer.featureLevel(), now);
+            confirmed.put(peer, support);
+            // A member that was not asked for its version may have announced one since the round began.
+            int version = askedForVersion.contains(peer)
+                    ? support.machineVersion()
+                    : announced.getOrDefault(peer, Support.NONE).machineVersion();
+            announced(peer, new Support(support.featureLevel(), version), now);
         }
     }
 
-    /** Whether an activation is likely to follow soon, so that a command that needs it is worth a retry. */
-    boolean isExpected(long now) {
-        boolean waits = roundEnds != Deadline.NEVER || !Deadline.due(announcedBy, now);
-        return waits && lowest(announced, allowed) > active();
+    /** Called before a configuration is appended, because a node that is added again may have been upgraded. */
+    void forgetFormerMembers() {
+        announced.keySet().removeIf(peer -> !state.members().contains(peer));
+    }
+
+    /** The machine version that a member has announced, if it has announced anything. */
+    OptionalInt versionOf(Peer peer) {
+        Support support = peer.equals(state.self()) ? allowed : announced.get(peer);
+        return support == null ? OptionalInt.empty() : OptionalInt.of(support.machineVersion());
+    }
+
+    /** Whether a higher level is likely to follow soon, so that a command that needs it is worth a retry. */
+    boolean expectsLevel(long now) {
+        return waits(now) && lowest(announced, allowed).raisesLevel(state.members());
+    }
+
+    /** Whether a higher machine version is likely to follow soon. */
+    boolean expectsVersion(long now) {
+        return allowed.raisesVersion(state.members())
+                && waits(now)
+                && lowest(announced, allowed).raisesVersion(state.members());
+    }
+
+    private boolean waits(long now) {
+        return roundEnds != Deadline.NEVER || !Deadline.due(announcedBy, now);
     }
 
     /** Called when something was committed or announced, and at {@link #wakeAt}. */
     void step(long now) {
-        if (allowed <= active() || blockedAt == state.membersIndex()) {
+        Members members = state.members();
+        if (!allowed.raises(members) || blockedAt == state.membersIndex()) {
             return;
         }
         if (Deadline.due(roundEnds, now)) {
             endIncompleteRound();
         }
-        if (lowest(announced, FeatureLevel.BASE) <= active()) {
+        if (!lowest(announced, Support.NONE).raises(members)) {
             roundEnds = Deadline.NEVER;
             blockedAt = state.membersIndex();
             return;
@@ -89,21 +128,36 @@ final class FeatureActivation {
         if (roundEnds == Deadline.NEVER) {
             beginRound(now);
         }
-        int level = lowest(confirmed, FeatureLevel.BASE);
-        if (level > active() && mayAppend.getAsBoolean()) {
+        Support common = lowest(confirmed, Support.NONE);
+        if (common.raises(members) && mayAppend.getAsBoolean()) {
             roundEnds = Deadline.NEVER;
-            appender.append(state.members().withFeatureLevel(level), now);
+            appender.append(common.activatedIn(members), now);
         }
     }
 
     /** The members that keep the group below the level that this leader allows, once they have had time to announce. */
     List<String> heldBackBy(long now) {
-        if (allowed <= active() || !Deadline.due(announcedBy, now)) {
+        Members members = state.members();
+        if (!allowed.raisesLevel(members) || !Deadline.due(announcedBy, now)) {
             return List.of();
         }
-        return state.members().othersThan(state.self()).stream()
-                .filter(peer -> announced.getOrDefault(peer, FeatureLevel.BASE) <= active())
+        return members.othersThan(state.self()).stream()
+                .filter(peer -> !supportOf(peer).raisesLevel(members))
                 .map(Peer::node)
+                .toList();
+    }
+
+    /** The members, this one included, that keep the group below a machine version that any member implements. */
+    List<String> versionHeldBackBy(long now) {
+        Members members = state.members();
+        if (!Deadline.due(announcedBy, now)
+                || members.everyone().allMatch(peer -> supportOf(peer).machineVersion() <= members.machineVersion())) {
+            return List.of();
+        }
+        return members.everyone()
+                .filter(peer -> !supportOf(peer).raisesVersion(members))
+                .map(Peer::node)
+                .distinct()
                 .toList();
     }
 
@@ -115,8 +169,14 @@ final class FeatureActivation {
         round++;
         roundEnds = now + state.settings().timeoutNanos();
         confirmed.clear();
+        askedForVersion.clear();
         for (Peer peer : state.members().othersThan(state.self())) {
-            state.emit(new Effect.Send(peer.node(), new LogRpc.ConfirmLevel(term, round)));
+            // Only a build that has announced a version can read the question.
+            boolean asksVersion = supportOf(peer).machineVersion() > 0;
+            if (asksVersion) {
+                askedForVersion.add(peer);
+            }
+            state.emit(new Effect.Send(peer.node(), new LogRpc.ConfirmLevel(term, round, asksVersion)));
         }
     }
 
@@ -127,16 +187,16 @@ final class FeatureActivation {
         }
     }
 
-    /** The lowest level of all members, this one included. */
-    private int lowest(Map<Peer, Integer> levels, int ifUnknown) {
+    /** What all members allow, this one included. */
+    private Support lowest(Map<Peer, Support> supports, Support ifUnknown) {
         return state.members()
                 .everyone()
                 .filter(peer -> !peer.equals(state.self()))
-                .map(peer -> levels.getOrDefault(peer, ifUnknown))
-                .reduce(allowed, Math::min);
+                .map(peer -> supports.getOrDefault(peer, ifUnknown))
+                .reduce(allowed, Support::min);
     }
 
-    private int active() {
-        return state.members().featureLevel();
+    private Support supportOf(Peer peer) {
+        return peer.equals(state.self()) ? allowed : announced.getOrDefault(peer, Support.NONE);
     }
 }

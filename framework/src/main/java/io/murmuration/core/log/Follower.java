@@ -31,7 +31,10 @@ final class Follower {
      */
     static final int TYPES_TIMEOUTS = 20;
 
-    /** The interval while this node allows a higher feature level, whose activation a lost announcement delays. */
+    /**
+     * The interval while this node allows a higher feature level or machine version, whose activation a lost
+     * announcement delays.
+     */
     static final int PENDING_LEVEL_TIMEOUTS = 4;
 
     private final LogState state;
@@ -126,9 +129,10 @@ final class Follower {
         } else if (message instanceof Distrusted said
                 && said.incarnation().equals(state.self().incarnation())) {
             distrusted = said;
-        } else if (message instanceof LogRpc.ConfirmLevel) {
-            int allowed = state.settings().capabilities().featureLevel();
-            send(from.node(), new LogRpc.LevelConfirmed(term, message.sequence(), allowed));
+        } else if (message instanceof LogRpc.ConfirmLevel asked) {
+            Capabilities own = state.settings().capabilities();
+            int version = asked.asksVersion() ? own.machineVersion() : 0;
+            send(from.node(), new LogRpc.LevelConfirmed(term, message.sequence(), own.featureLevel(), version));
         }
     }
 
@@ -253,8 +257,7 @@ final class Follower {
     private void announce(String node, long now) {
         announced = true;
         if (!state.announcement().isEmpty()) {
-            boolean pending = state.settings().capabilities().featureLevel()
-                    > state.members().featureLevel();
+            boolean pending = Support.of(state.settings().capabilities()).raises(state.members());
             typesAt = now
                     + (pending ? PENDING_LEVEL_TIMEOUTS : TYPES_TIMEOUTS)
                             * state.settings().timeoutNanos();

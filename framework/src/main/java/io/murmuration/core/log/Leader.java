@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,9 @@ final class Leader {
     /** Whether the group is quiescent and nothing has been appended since. */
     private boolean quiescent;
 
+    /** Whether the group is new: it has never accepted a command. */
+    private boolean beforeFirstCommand;
+
     private record Read(String asker, ReadIndex message) {}
 
     /** Starts the term by appending a no-op, which also commits the entries of earlier terms (§8). */
@@ -101,16 +105,31 @@ final class Leader {
         replication.probeAll(at.nanos());
         this.askAt = at.nanos();
         this.clocks = at;
+        this.beforeFirstCommand = hasNoCommand(state.tail());
+        this.activation = new FeatureActivation(state, term, this::mayActivate, this::appendMembers, at.nanos());
         this.coordinator = new MembershipCoordinator(
                 state,
                 replication,
                 deduplicator,
                 this::appendMembers,
                 transfer::toBest,
+                activation::versionOf,
                 new EntryId(noOp, term),
                 at.nanos());
-        this.activation = new FeatureActivation(
-                state, term, () -> coordinator.isIdle() && !transfer.holdsBack(), this::appendMembers, at.nanos());
+    }
+
+    private static boolean hasNoCommand(LogTail tail) {
+        return tail.base().index() == 0
+                && LongStream.rangeClosed(1, tail.lastIndex())
+                        .mapToObj(index -> tail.entry(index).payload())
+                        .allMatch(payload -> payload instanceof NoOp
+                                || payload instanceof MembersSet
+                                || payload instanceof Payload.OpenSession
+                                || payload instanceof Payload.RetentionSet);
+    }
+
+    private boolean mayActivate() {
+        return coordinator.isIdle() && !transfer.holdsBack();
     }
 
     long term() {
@@ -129,16 +148,23 @@ final class Leader {
             refuse(node, new Refused(message.life(), message.batch(), serials, Refusal.OVERLOADED, own(), true));
             return;
         }
+        beforeFirstCommand &= message.proposals().isEmpty();
         proposals.add(state, node, message, at.millis());
         askForFlush();
     }
 
-    /** The sender retries such a message, so a new group accepts commands that arrive before its activation. */
+    /**
+     * The sender retries such a message, so a new group accepts commands that arrive before its activation. Only the
+     * first command waits for a machine version, because any later one may as well be folded at the active version.
+     */
     private boolean awaitsActivation(Propose message, long now) {
+        if (beforeFirstCommand && activation.expectsVersion(now)) {
+            return true;
+        }
         return state.members().featureLevel() < state.settings().capabilities().featureLevel()
                 && (state.settings().capabilities().dryRuns()
                         || !message.proposals().stream().allMatch(each -> isActive(each.command())))
-                && activation.isExpected(now);
+                && activation.expectsLevel(now);
     }
 
     private boolean isActive(Encoded command) {
@@ -359,7 +385,7 @@ final class Leader {
         } else if (message instanceof TypesKnown known) {
             CapabilityAnnouncement announcement = CapabilityAnnouncement.parse(known.types());
             versions.told(from, announcement.names());
-            activation.announced(from, announcement.featureLevel(), now);
+            activation.announced(from, new Support(announcement.featureLevel(), announcement.machineVersion()), now);
             settings.announced(from, announcement.settings());
         } else if (message instanceof LogRpc.LineageWanted) {
             replication.lineageWanted(from, now);
@@ -439,6 +465,7 @@ final class Leader {
                 refusedAt == Deadline.NEVER ? -1 : now - refusedAt,
                 LogView.followers(replication, now),
                 activation.heldBackBy(now),
+                activation.versionHeldBackBy(now),
                 settings.notices());
     }
 
@@ -476,6 +503,7 @@ final class Leader {
             state.forks().leads(epoch);
         }
         dryRun.discard();
+        activation.forgetFormerMembers();
         long millis = clocks.millis() + (now - clocks.nanos()) / 1_000_000;
         EntryId id = new EntryId(state.tail().lastIndex() + 1, term);
         append(List.of(new Entry(id, millis, new MembersSet(members))), now);

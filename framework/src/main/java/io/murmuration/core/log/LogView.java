@@ -53,6 +53,7 @@ public record LogView(
      * @param refused the time since the last overload refusal, in nanoseconds; negative if there was none
      * @param followers the other members
      * @param holdingBack the members that do not allow the next feature level, or have not announced it
+     * @param holdingVersionBack the members that do not allow a machine version that another member implements
      * @param settingsDiffer the members whose timing settings differ from the leader's
      */
     public record Leading(
@@ -62,12 +63,14 @@ public record LogView(
             long refused,
             List<FollowerView> followers,
             List<String> holdingBack,
+            List<String> holdingVersionBack,
             List<Notice> settingsDiffer) {
 
         /** Copies the lists. */
         public Leading {
             followers = List.copyOf(followers);
             holdingBack = List.copyOf(holdingBack);
+            holdingVersionBack = List.copyOf(holdingVersionBack);
             settingsDiffer = List.copyOf(settingsDiffer);
         }
     }

@@ -4,6 +4,7 @@ import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Peer;
@@ -12,7 +13,9 @@ import io.murmuration.core.model.Ruling.Declined;
 import io.murmuration.core.model.Ruling.Settled;
 import io.murmuration.core.model.Ruling.Underway;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,7 @@ final class MembershipCoordinator {
     private final Replication replication;
     private final Appender appender;
     private final LongConsumer handOver;
+    private final Function<Peer, OptionalInt> versionOf;
     private final long term;
     private final long noOp;
     private final AdminRequestDeduplicator deduplicator;
@@ -64,6 +68,7 @@ final class MembershipCoordinator {
      *
      * @param deduplicator admits every request before it is passed here
      * @param handOver starts a leadership transfer without an admin request
+     * @param versionOf the machine version that a member has announced
      * @param noOp the first entry of the term
      */
     MembershipCoordinator(
@@ -72,12 +77,14 @@ final class MembershipCoordinator {
             AdminRequestDeduplicator deduplicator,
             Appender appender,
             LongConsumer handOver,
+            Function<Peer, OptionalInt> versionOf,
             EntryId noOp,
             long now) {
         this.state = state;
         this.replication = replication;
         this.appender = appender;
         this.handOver = handOver;
+        this.versionOf = versionOf;
         this.term = noOp.term();
         this.noOp = noOp.index();
         this.deduplicator = deduplicator;
@@ -258,9 +265,11 @@ final class MembershipCoordinator {
         }
     }
 
-    /** Whether the new nodes have caught up and a majority of the new voters is responsive. */
+    /** Whether the new nodes can apply the log and have caught up, and a majority of the new voters is responsive. */
     private boolean mayDecide(PendingMembershipChange current, Members target, List<Peer> newcomers, long now) {
+        boolean implemented = current.implement(state.members().machineVersion(), newcomers, versionOf);
         return current.caughtUp(newcomers, replication, state.tail().lastIndex(), now)
+                && implemented
                 && current.canDecide(target, state.self(), replication, now);
     }
 
@@ -362,6 +371,7 @@ final class MembershipCoordinator {
                 + (current != null || invitations.open() ? timeout() / 2 : LostDiskDetector.LOOK_TIMEOUTS * timeout());
         if (current != null) {
             identify(current, now);
+            askForVersions();
         } else {
             if (free()) {
                 lost.begun(now).ifPresent(learner -> replace(learner, now));
@@ -380,6 +390,19 @@ final class MembershipCoordinator {
         if (current.failure == null && !missing.isEmpty()) {
             missing.forEach(name -> state.emit(new Effect.Identify(name)));
             current.checkTimeout(ANSWER_TIMEOUTS * timeout(), now);
+        }
+    }
+
+    /** A learner's announcement may be lost. One that has stored entries of this group can read the question. */
+    private void askForVersions() {
+        if (state.members().machineVersion() == 0) {
+            return;
+        }
+        for (Peer learner : state.members().learners()) {
+            if (versionOf.apply(learner).isEmpty() && replication.counted(learner) >= state.membersIndex()) {
+                state.emit(new Effect.Send(
+                        learner.node(), new LogRpc.ConfirmLevel(term, FeatureActivation.NO_ROUND, true)));
+            }
         }
     }
 

@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,6 +126,21 @@ final class PendingMembershipChange {
             }
         }
         return members.then(members.voters(), List.of(), learners);
+    }
+
+    /** Whether all new nodes have announced the active machine version. Fails the change if one is older. */
+    boolean implement(int active, List<Peer> newcomers, Function<Peer, OptionalInt> versionOf) {
+        boolean all = true;
+        for (Peer peer : newcomers) {
+            OptionalInt version = versionOf.apply(peer);
+            if (version.isPresent() && version.getAsInt() < active && failure == null) {
+                failure = peer.node() + " has a state machine of version " + version.getAsInt()
+                        + ", but the group has activated machine version " + active + ". Deploy a release with version "
+                        + active + " or higher there, then retry.";
+            }
+            all &= version.orElse(0) >= active;
+        }
+        return all;
     }
 
     /** Whether all new nodes are ready to vote. Fails the change if one must be dropped. */

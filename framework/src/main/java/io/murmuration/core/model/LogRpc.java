@@ -95,7 +95,7 @@ public sealed interface LogRpc extends Rpc {
      *
      * @param term the follower's term
      * @param sequence 0: it answers no message
-     * @param types their manifests and parts, and the feature level that the follower allows
+     * @param types their manifests and parts, and the feature level and machine version that the follower allows
      */
     record TypesKnown(long term, long sequence, Set<String> types) implements LogRpc {
         /** Copies the set. */
@@ -130,9 +130,15 @@ public sealed interface LogRpc extends Rpc {
      * older builds cannot read it.
      *
      * @param term the leader's term
-     * @param sequence the leader's count of confirmation rounds in this term
+     * @param sequence the leader's count of confirmation rounds in this term; 0 outside a round
+     * @param asksVersion whether the response is to include the machine version, which older leaders cannot read
      */
-    record ConfirmLevel(long term, long sequence) implements LogRpc {}
+    record ConfirmLevel(long term, long sequence, boolean asksVersion) implements LogRpc {
+        /** Asks only for the level. */
+        public ConfirmLevel(long term, long sequence) {
+            this(term, sequence, false);
+        }
+    }
 
     /**
      * The response to {@link ConfirmLevel}.
@@ -140,8 +146,14 @@ public sealed interface LogRpc extends Rpc {
      * @param term the follower's term
      * @param sequence the round being answered
      * @param featureLevel the highest level that the follower supports and its operator allows
+     * @param machineVersion the highest version that its state machine implements; 0 unless the leader has asked
      */
-    record LevelConfirmed(long term, long sequence, int featureLevel) implements LogRpc {}
+    record LevelConfirmed(long term, long sequence, int featureLevel, int machineVersion) implements LogRpc {
+        /** Confirms only the level. */
+        public LevelConfirmed(long term, long sequence, int featureLevel) {
+            this(term, sequence, featureLevel, 0);
+        }
+    }
 
     /**
      * The leaderships that the leader knows of, its own included. A follower compares them with its own before it

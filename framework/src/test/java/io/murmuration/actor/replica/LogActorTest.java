@@ -66,8 +66,11 @@ class LogActorTest {
     private final TestProbe<SnapshotsMessage> snapshots = KIT.createTestProbe(SnapshotsMessage.class);
     private final TestProbe<LogMessage> otherLog = KIT.createTestProbe(LogMessage.class);
     private final TestProbe<GatewayMessage> askersGateway = KIT.createTestProbe(GatewayMessage.class);
-    private final ActorRef<LogMessage> log =
-            KIT.spawn(LogActor.create(context(otherLog.ref(), askersGateway.ref()), new TestCodec(), false, false));
+    private final ActorRef<LogMessage> log = KIT.spawn(LogActor.create(
+            context(otherLog.ref(), askersGateway.ref()),
+            new TestCodec(),
+            Till.machine().options(),
+            false));
 
     @AfterEach
     void stop() {
@@ -317,8 +320,11 @@ class LogActorTest {
     void drainsItsMailboxIntoOneBatch() {
         TestInbox<LogMessage> far = TestInbox.create();
         TestInbox<StoreMessage> disk = TestInbox.create();
-        BehaviorTestKit<LogMessage> kit = BehaviorTestKit.create(
-                LogActor.create(context(far.getRef(), askersGateway.ref()), new TestCodec(), false, false));
+        BehaviorTestKit<LogMessage> kit = BehaviorTestKit.create(LogActor.create(
+                context(far.getRef(), askersGateway.ref()),
+                new TestCodec(),
+                Till.machine().options(),
+                false));
         kit.run(new ReplicaRefs(
                 election.ref(),
                 kit.getRef(),
