@@ -47,7 +47,14 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
 
         /** The request of a replica whose journal continues a snapshot that it has lost. */
         public static Seed of(Recovered journal, Peer self) {
-            return new Seed(journal.base().index(), journal.members().othersThan(self));
+            return of(journal, self, 0);
+        }
+
+        /** The same for a replica that cannot fold the entry at an index, which the snapshot must therefore include. */
+        public static Seed of(Recovered journal, Peer self, long unfoldable) {
+            return new Seed(
+                    Math.max(journal.base().index(), unfoldable),
+                    journal.members().othersThan(self));
         }
     }
 

@@ -17,12 +17,14 @@ import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.transport.InboundRoutes;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.apply.Diverged;
+import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.founding.Founding;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
 import java.time.Duration;
@@ -59,6 +61,12 @@ public final class GroupActor implements ReplicaActors.Supervisor {
     private final AtomicInteger featureLevel = new AtomicInteger(FeatureLevel.BASE);
     private StartMode mode;
     private boolean reseeds;
+
+    /**
+     * The index of the last entry whose fold threw here although the leader had accepted it, or 0. It is not stored, so
+     * a new process, which may run a fixed release, tries its own snapshot and log first.
+     */
+    private long unfoldable;
 
     /** Whether the data behind the tombstone is gone. An earlier process may have died before that. */
     private boolean eraseFinished;
@@ -118,6 +126,11 @@ public final class GroupActor implements ReplicaActors.Supervisor {
     }
 
     @Override
+    public long unfoldable() {
+        return unfoldable;
+    }
+
+    @Override
     public void joined() {
         mode = mode.joined();
     }
@@ -139,6 +152,8 @@ public final class GroupActor implements ReplicaActors.Supervisor {
         private boolean shuttingDown;
         private boolean diverged;
         private boolean finishesErase;
+        private boolean restartsAtOnce;
+        private Members members = Members.NONE;
 
         /** Why the replica must not restart, or null. */
         private @Nullable String staysDown;
@@ -172,6 +187,7 @@ public final class GroupActor implements ReplicaActors.Supervisor {
                 return refuse(refusal);
             }
             mode = new StartMode(mode.create(), false);
+            members = journal.members();
             Founding core = new Founding(
                     settings.node(),
                     settings.founders(),
@@ -203,6 +219,7 @@ public final class GroupActor implements ReplicaActors.Supervisor {
                     .onMessage(GroupMessage.Invite.class, drive::apply)
                     .onMessage(GroupMessage.OtherGroup.class, drive::apply)
                     .onMessage(GroupMessage.MembersAre.class, news -> {
+                        members = news.members();
                         context.logger().tell(StartMode.risk(settings, news.members()), true);
                         return drive.apply(news);
                     })
@@ -301,6 +318,8 @@ public final class GroupActor implements ReplicaActors.Supervisor {
             }
             if (mode.create()) {
                 pendingHalt = null;
+                reseeds = false;
+                unfoldable = 0;
                 featureLevel.set(FeatureLevel.BASE);
                 return shuttingDown ? GracefulShutdown.end(gateway, closeReason()) : backingOff();
             }
@@ -346,10 +365,32 @@ public final class GroupActor implements ReplicaActors.Supervisor {
 
         private Behavior<GroupMessage> ended(Terminated child) {
             terminated(child);
+            if (child instanceof ChildFailed failed
+                    && failed.cause() instanceof FoldFailed fold
+                    && fold.needsSnapshot(context.group().machine().options(), members, settings.node())) {
+                return replaceState(fold);
+            }
             String actor = child.getRef().path().name();
             return child instanceof ChildFailed failed
                     ? fail(RestartPolicy.words(actor, failed.cause()), failed.cause())
                     : fail(actor + " stopped unexpectedly.", null);
+        }
+
+        /**
+         * Restarts without a state. There is no backoff, because the quorum may need this replica. The restarts cannot
+         * spin: each one needs a snapshot that includes the entry which caused the previous one.
+         */
+        private Behavior<GroupMessage> replaceState(FoldFailed failure) {
+            String reason = failure.problem()
+                    + " A committed entry is never skipped, so this replica only votes and stores entries until it"
+                    + " gets a snapshot from a member that has applied it. If no member can, deploy a version that can"
+                    + " apply it; nothing is lost.";
+            log().error("[{}/{}] replica restarts without its state ({})", name, settings.node(), reason);
+            context.recorder().replicaFailed();
+            restartsAtOnce = failure.index() > unfoldable;
+            unfoldable = failure.index();
+            reseeds = true;
+            return stop(reason);
         }
 
         private Behavior<GroupMessage> fail(String what, @Nullable Throwable cause) {
@@ -408,6 +449,9 @@ public final class GroupActor implements ReplicaActors.Supervisor {
                 }
                 if (shuttingDown) {
                     return GracefulShutdown.end(gateway, closeReason());
+                }
+                if (restartsAtOnce) {
+                    return begin();
                 }
                 return staysDown == null || (diverged && reseeds) ? backingOff() : down();
             }

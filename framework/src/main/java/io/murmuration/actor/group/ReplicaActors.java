@@ -52,6 +52,9 @@ final class ReplicaActors implements GroupDriver.Host {
         /** Whether the replica must discard its state and take another member's. */
         boolean reseeds();
 
+        /** The index of an entry that the other member's state must include, or 0. */
+        long unfoldable();
+
         /** The replica has bootstrapped or joined a group for the first time. */
         void joined();
 
@@ -206,7 +209,7 @@ final class ReplicaActors implements GroupDriver.Host {
         if (state.withoutState()) {
             // This must precede the first fence, with which the log announces a configuration that may be newer.
             all.snapshots()
-                    .tell(SnapshotsMessage.Seed.of(state.point().recovered(), lean.self()));
+                    .tell(SnapshotsMessage.Seed.of(state.point().recovered(), lean.self(), supervisor.unfoldable()));
         }
         all.election().tell(all);
         context.inbound().leadTo(all);
