@@ -158,6 +158,9 @@ final class Json {
         if (members.featureLevel() != FeatureLevel.BASE) {
             each.put("featureLevel", members.featureLevel());
         }
+        if (members.machineVersion() != 0) {
+            each.put("machineVersion", members.machineVersion());
+        }
         return each;
     }
 

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Printable;
 import io.murmuration.core.model.StoreRecord;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -40,7 +42,8 @@ final class JsonLines implements EntryWalk.Sink {
             line.put("standing", standing.name().toLowerCase(Locale.ROOT));
         }
         put(line, entry.payload());
-        out.println(line);
+        // Jackson escapes only the control characters of ASCII.
+        out.println(Printable.of(line.toString()));
     }
 
     private void put(ObjectNode line, Payload payload) {
@@ -49,7 +52,30 @@ final class JsonLines implements EntryWalk.Sink {
             line.put("session", proposed.session());
             line.put("serial", proposed.serial());
             line.put("lowest", proposed.lowest());
-            put(line, proposed.command());
+            KeyedCommand keyed = KeyedCommand.of(proposed.command());
+            if (keyed != null) {
+                line.put("key", keyed.key());
+            }
+            put(line, keyed == null ? proposed.command() : keyed.command());
+        } else if (payload instanceof Payload.Tick) {
+            line.put("type", "tick");
+        } else if (payload instanceof Payload.EffectCompleted completed) {
+            line.put("type", "effect-completed");
+            line.put("key", completed.key());
+            line.put("id", completed.id().toString());
+            if (completed.result() != null) {
+                put(line, completed.result());
+            }
+        } else if (payload instanceof Payload.RetentionSet set) {
+            line.put("type", "key-retention");
+            line.put("retentionMillis", set.retention().millis());
+            line.put("retentionBytes", set.retention().bytes());
+        } else if (payload instanceof Payload.Aborted aborted) {
+            // Nested, so that a reader of the commands does not take it for one that was applied.
+            line.put("type", "aborted");
+            line.put("cause", aborted.reply().cause().name());
+            line.put("why", aborted.reply().why());
+            put(line.putObject("original"), aborted.original());
         } else if (payload instanceof Payload.OpenSession open) {
             line.put("type", "session");
             line.put("node", open.node());

@@ -3,6 +3,7 @@ package io.murmuration.tool;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.core.model.Printable;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
@@ -73,15 +74,6 @@ final class Output {
     }
 
     static String printable(String text) {
-        StringBuilder safe = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char next = text.charAt(i);
-            if (Character.isISOControl(next) || Character.getType(next) == Character.FORMAT) {
-                safe.append(String.format(Locale.ROOT, "\\u%04x", (int) next));
-            } else {
-                safe.append(next);
-            }
-        }
-        return safe.toString();
+        return Printable.of(text);
     }
 }

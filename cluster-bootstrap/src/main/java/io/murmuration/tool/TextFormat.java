@@ -29,7 +29,8 @@ final class TextFormat {
         String text = "voters " + of(members.voters());
         text += members.outgoing().isEmpty() ? "" : ", leaving " + of(members.outgoing());
         text += members.learners().isEmpty() ? "" : ", learners " + of(members.learners());
-        return text + (members.featureLevel() == FeatureLevel.BASE ? "" : ", feature level " + members.featureLevel());
+        text += members.featureLevel() == FeatureLevel.BASE ? "" : ", feature level " + members.featureLevel();
+        return text + (members.machineVersion() == 0 ? "" : ", machine version " + members.machineVersion());
     }
 
     private static String of(List<Peer> peers) {

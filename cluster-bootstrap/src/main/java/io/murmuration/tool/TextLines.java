@@ -1,7 +1,10 @@
 package io.murmuration.tool;
 
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Printable;
 import io.murmuration.core.model.StoreRecord;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -23,19 +26,31 @@ final class TextLines implements EntryWalk.Sink {
                 ? ""
                 : "  (" + standing.name().toLowerCase(Locale.ROOT) + ")";
         out.println(entry.index() + "  term " + entry.term() + "  " + Instant.ofEpochMilli(entry.timeMillis()) + "  "
-                + words(entry.payload()) + remark);
+                + Printable.of(words(entry.payload())) + remark);
     }
 
     private String words(Payload payload) {
         if (payload instanceof Payload.Proposed proposed) {
-            CommandReader.Shown shown = commands.read(proposed.command());
-            String text = shown.text();
+            KeyedCommand keyed = KeyedCommand.of(proposed.command());
             return "command  session " + proposed.session() + " serial " + proposed.serial() + "  "
-                    + (text != null
-                            ? text
-                            : proposed.command().manifest() + " (serializer "
-                                    + proposed.command().serializer() + ") "
-                                    + CommandReader.hex(proposed.command().bytes()));
+                    + (keyed == null
+                            ? words(proposed.command())
+                            : "key " + Printable.quoted(keyed.key()) + "  " + words(keyed.command()));
+        }
+        if (payload instanceof Payload.Tick) {
+            return "tick";
+        }
+        if (payload instanceof Payload.EffectCompleted completed) {
+            return "effect-completed  key " + Printable.quoted(completed.key()) + "  id " + completed.id()
+                    + (completed.result() == null ? "" : "  " + words(completed.result()));
+        }
+        if (payload instanceof Payload.RetentionSet set) {
+            return "key-retention  " + set.retention().millis() + " ms  "
+                    + set.retention().bytes() + " bytes";
+        }
+        if (payload instanceof Payload.Aborted aborted) {
+            return "aborted  " + words(aborted.original()) + "  "
+                    + aborted.reply().cause() + ": " + aborted.reply().why();
         }
         if (payload instanceof Payload.OpenSession open) {
             return "session  opened by " + open.node() + "  life " + open.life();
@@ -48,6 +63,14 @@ final class TextLines implements EntryWalk.Sink {
         }
         throw new IllegalArgumentException(
                 "Cannot print an entry of type " + payload.getClass().getSimpleName() + ".");
+    }
+
+    private String words(Encoded command) {
+        String text = commands.read(command).text();
+        return text != null
+                ? text
+                : command.manifest() + " (serializer " + command.serializer() + ") "
+                        + CommandReader.hex(command.bytes());
     }
 
     @Override
