@@ -28,6 +28,17 @@ public record Explanation(String group, String node, String summary, List<Findin
     }
 
     /**
+     * Returns whether this node found the replicas healthy, although an effect may be failing, for example. Use this
+     * instead of {@link #well} to decide whether a rolling restart may continue.
+     *
+     * @return true if no finding {@linkplain Finding.Kind#affectsReplication affects replication}
+     * @since 0.1.0
+     */
+    public boolean replicatesWell() {
+        return findings.stream().noneMatch(finding -> finding.kind().affectsReplication());
+    }
+
+    /**
      * Formats the findings for an operator.
      *
      * @return one line per finding, or a line with the summary if there are none

@@ -42,6 +42,32 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
         /** A node belongs to a different group with the same name. */
         OTHER_GROUP,
         /** A member's election timeout or lease setting differs from the leader's. */
-        SETTINGS_DIFFER
+        SETTINGS_DIFFER,
+        /** Commands that emit effects are being refused, because too many effects await delivery. */
+        BACKLOG_FULL,
+        /** The last attempt to deliver an effect failed. Only the leader reports this. */
+        EFFECT_FAILING,
+        /** The oldest effect is not being delivered. */
+        EFFECTS_DELAYED,
+        /** Timers are firing late. Only the leader reports this. */
+        TIMERS_OVERDUE,
+        /** The state machine uses something that the group cannot activate until all members allow it. */
+        UPGRADE_PENDING;
+
+        /**
+         * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
+         * wait for its end. The others concern the application's timers, effects and upgrades, and the restart may be
+         * their remedy.
+         *
+         * @return false for {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED},
+         *     {@link #TIMERS_OVERDUE} and {@link #UPGRADE_PENDING}
+         * @since 0.1.0
+         */
+        public boolean affectsReplication() {
+            return switch (this) {
+                case BACKLOG_FULL, EFFECT_FAILING, EFFECTS_DELAYED, TIMERS_OVERDUE, UPGRADE_PENDING -> false;
+                default -> true;
+            };
+        }
     }
 }

@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * @param why a sentence that explains why there is no leader, or why this replica is not participating or does not
  *     count toward the quorum; null if it is healthy
  * @param featureLevel the feature level that is active in this node's log; 0 while the replica is not running
+ * @param machineVersion the machine version that is active at {@code applied}
+ * @param timers the number of pending timers at {@code applied}
+ * @param effects the number of undelivered effects at {@code applied}
+ * @param idempotencyKeys the number of retained idempotency keys at {@code applied}
  * @since 0.1.0
  */
 public record Status(
@@ -54,13 +58,86 @@ public record Status(
         @Nullable String change,
         Map<String, Long> matched,
         @Nullable String why,
-        int featureLevel) {
+        int featureLevel,
+        int machineVersion,
+        int timers,
+        int effects,
+        int idempotencyKeys) {
     /** Copies the collections. */
     public Status {
         members = List.copyOf(members);
         outgoing = List.copyOf(outgoing);
         learners = List.copyOf(learners);
         matched = Map.copyOf(matched);
+    }
+
+    /**
+     * Creates a status at machine version 0, without timers, effects or idempotency keys.
+     *
+     * @param group see {@link #group()}
+     * @param groupId see {@link #groupId()}
+     * @param node see {@link #node()}
+     * @param role see {@link #role()}
+     * @param term see {@link #term()}
+     * @param leader see {@link #leader()}
+     * @param last see {@link #last()}
+     * @param durable see {@link #durable()}
+     * @param commit see {@link #commit()}
+     * @param applied see {@link #applied()}
+     * @param snapshot see {@link #snapshot()}
+     * @param logBytes see {@link #logBytes()}
+     * @param members see {@link #members()}
+     * @param outgoing see {@link #outgoing()}
+     * @param learners see {@link #learners()}
+     * @param change see {@link #change()}
+     * @param matched see {@link #matched()}
+     * @param why see {@link #why()}
+     * @param featureLevel see {@link #featureLevel()}
+     */
+    public Status(
+            String group,
+            String groupId,
+            String node,
+            String role,
+            long term,
+            @Nullable String leader,
+            long last,
+            long durable,
+            long commit,
+            long applied,
+            long snapshot,
+            long logBytes,
+            List<String> members,
+            List<String> outgoing,
+            List<String> learners,
+            @Nullable String change,
+            Map<String, Long> matched,
+            @Nullable String why,
+            int featureLevel) {
+        this(
+                group,
+                groupId,
+                node,
+                role,
+                term,
+                leader,
+                last,
+                durable,
+                commit,
+                applied,
+                snapshot,
+                logBytes,
+                members,
+                outgoing,
+                learners,
+                change,
+                matched,
+                why,
+                featureLevel,
+                0,
+                0,
+                0,
+                0);
     }
 
     /**

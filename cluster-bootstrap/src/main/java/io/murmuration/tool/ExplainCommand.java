@@ -11,7 +11,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "explain",
         description = "Says what is wrong with each group on the given nodes, and what to do. Exits with 1 if there is"
-                + " a finding. Only the leader reports on the other members.",
+                + " a finding. With --wait, findings about timers, effects and pending upgrades are only printed. Only"
+                + " the leader reports on the other members.",
         footerHeading = "%nExample:%n",
         footer = "  murmuration explain --wait --url http://10.0.0.1:7626,http://10.0.0.2:7626")
 final class ExplainCommand extends HealthCommand {
@@ -23,7 +24,7 @@ final class ExplainCommand extends HealthCommand {
     @Override
     void print(List<JsonNode> groups) {
         for (JsonNode group : groups) {
-            String verdict = group.path("healthy").asBoolean() ? " No problems were found on this node." : "";
+            String verdict = group.path("findings").isEmpty() ? " No problems were found on this node." : "";
             output.line("%s: %s%s", label(group), group.path("summary").asText(), verdict);
         }
     }

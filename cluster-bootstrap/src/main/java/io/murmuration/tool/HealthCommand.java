@@ -70,11 +70,13 @@ abstract class HealthCommand extends RemoteCommand {
                 .flatMap(report -> report.path("groups").valueStream())
                 .sorted(Comparator.comparing(group -> group.path("group").asText()))
                 .toList());
-        reports.stream().flatMap(this::allProblems).forEach(problem -> output.line("%s", problem));
+        List<String> problems = reports.stream().flatMap(this::allProblems).toList();
+        problems.forEach(problem -> output.line("%s", problem));
         ObjectNode json = Output.object().put("healthy", healthy);
         json.putArray("nodes").addAll(reports);
         output.document(json);
-        return healthy ? ExitCodes.FINE : ExitCodes.PROBLEM;
+        // Scripts gate a rolling restart on --wait, which a failing effect must not stop.
+        return healthy && (wait || problems.isEmpty()) ? ExitCodes.FINE : ExitCodes.PROBLEM;
     }
 
     private Stream<String> allProblems(ObjectNode report) {

@@ -24,7 +24,15 @@ final class StatusCommand extends HealthCommand {
     void print(List<JsonNode> groups) {
         List<String> fields = List.of("group", "node", "role", "term", "leader", "commit", "applied", "snapshot");
         List<List<String>> rows = new ArrayList<>();
-        rows.add(Stream.concat(fields.stream(), Stream.of("voters", "health"))
+        // A table of groups that use none of these keeps the columns that scripts know.
+        List<String> counts = List.of("machineVersion", "timers", "effects", "idempotencyKeys");
+        boolean used = groups.stream()
+                .anyMatch(group ->
+                        counts.stream().anyMatch(field -> group.path(field).asInt() > 0));
+        List<String> more = used
+                ? List.of("voters", "health", "version", "timers", "effects", "keys")
+                : List.of("voters", "health");
+        rows.add(Stream.concat(fields.stream(), more.stream())
                 .map(field -> field.toUpperCase(Locale.ROOT))
                 .toList());
         for (JsonNode group : groups) {
@@ -33,6 +41,9 @@ final class StatusCommand extends HealthCommand {
             row.add(names(group.path("members")));
             row.add((group.path("healthy").asBoolean() ? "ok" : "problem")
                     + (group.path("drained").asBoolean() ? ",drained" : ""));
+            if (used) {
+                counts.forEach(field -> row.add(group.path(field).asText("-")));
+            }
             rows.add(row);
         }
         output.table(rows);

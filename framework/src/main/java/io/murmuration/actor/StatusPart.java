@@ -30,7 +30,7 @@ public sealed interface StatusPart {
      * @param applied the last applied index
      * @param sessions the number of open sessions
      * @param hasState false while it waits for another member's state
-     * @param paused whether folding is paused for a snapshot of a mutable state
+     * @param paused whether folding is paused for a snapshot, hash or copy of the state
      * @param managed its timers, effects and idempotency keys
      */
     record OfMachine(long applied, int sessions, boolean hasState, boolean paused, ManagedView managed)

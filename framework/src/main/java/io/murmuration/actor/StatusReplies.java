@@ -3,6 +3,7 @@ package io.murmuration.actor;
 import io.murmuration.GroupSettings;
 import io.murmuration.MembersView;
 import io.murmuration.Status;
+import io.murmuration.core.apply.ManagedView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
@@ -167,6 +168,7 @@ public record StatusReplies(
         }
         Members members = log == null ? Members.NONE : log.members();
         MembersView view = MembersView.of(members);
+        ManagedView managed = machine == null ? ManagedView.EMPTY : machine.managed();
         return new Status(
                 group,
                 groupId,
@@ -186,7 +188,11 @@ public record StatusReplies(
                 log == null ? null : log.change(),
                 log == null ? Map.of() : log.matched(),
                 why(),
-                members.featureLevel());
+                members.featureLevel(),
+                managed.version(),
+                managed.timers(),
+                managed.effects(),
+                managed.keys());
     }
 
     private @Nullable String why() {

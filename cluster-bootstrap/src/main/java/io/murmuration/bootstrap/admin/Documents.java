@@ -52,6 +52,10 @@ final class Documents {
                 .put("snapshot", status.snapshot())
                 .put("logBytes", status.logBytes())
                 .put("featureLevel", status.featureLevel())
+                .put("machineVersion", status.machineVersion())
+                .put("timers", status.timers())
+                .put("effects", status.effects())
+                .put("idempotencyKeys", status.idempotencyKeys())
                 .put("change", status.change());
         json.set("members", array(status.members()));
         json.set("outgoing", array(status.outgoing()));
@@ -60,10 +64,11 @@ final class Documents {
         return json;
     }
 
+    /** Rolling restarts wait for {@code healthy}, so a failing effect must not clear it. */
     static ObjectNode explanation(Explanation explanation) {
         ObjectNode json = object().put("group", explanation.group())
                 .put("node", explanation.node())
-                .put("healthy", explanation.well())
+                .put("healthy", explanation.replicatesWell())
                 .put("summary", explanation.summary());
         ArrayNode findings = json.putArray("findings");
         for (Finding finding : explanation.findings()) {

@@ -130,8 +130,8 @@ final class PendingRead {
                 now.applied >= index
                         ? noThread(millis)
                         : format(
-                                "folding was paused for %,d ms to snapshot a mutable state, and the read needs index"
-                                        + " %,d. Retry, or use an immutable state, which needs no pause.",
+                                "folding was paused for %,d ms to snapshot, hash or copy the state, and the read"
+                                        + " needs index %,d. Retry. An immutable state avoids most pauses.",
                                 millis, index);
             case IDLE ->
                 leads || now.received >= index

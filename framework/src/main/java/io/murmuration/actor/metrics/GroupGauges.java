@@ -2,6 +2,7 @@ package io.murmuration.actor.metrics;
 
 import io.murmuration.Finding;
 import io.murmuration.actor.StatusReplies;
+import io.murmuration.core.apply.ManagedView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
@@ -59,6 +60,8 @@ final class GroupGauges {
         gauges.add(Metric.QUEUE_BYTES, 0, "queue", "proposals");
         gauges.add(Metric.MAX_APPLY_LAG_ENTRIES, 0);
         gauges.add(Metric.MAX_LOG_USAGE_RATIO, 0);
+        gauges.add(Metric.MAX_TIMER_OVERDUE_SECONDS, 0);
+        gauges.add(Metric.MAX_EFFECT_AGE_SECONDS, 0);
         return gauges;
     }
 
@@ -91,6 +94,9 @@ final class GroupGauges {
         if (replies.machine() != null) {
             gauges.max(Metric.MAX_APPLY_LAG_ENTRIES, (double)
                     (log.commit() - replies.machine().applied()));
+            ManagedView managed = replies.machine().managed();
+            gauges.max(Metric.MAX_TIMER_OVERDUE_SECONDS, managed.overdueMillis() / 1e3);
+            gauges.max(Metric.MAX_EFFECT_AGE_SECONDS, managed.oldestEffectMillis() / 1e3);
         }
     }
 
@@ -107,9 +113,32 @@ final class GroupGauges {
         }
         if (replies != null && replies.machine() != null) {
             gauges.add(Metric.APPLIED_INDEX, (double) replies.machine().applied(), "group", group);
+            addOwnManaged(gauges, group, replies.machine().managed());
         }
         if (replies != null && replies.log() != null) {
             addOwnLog(gauges, group, replies.log());
+        }
+    }
+
+    /** A group gets no series for a feature that it does not use. */
+    private static void addOwnManaged(GaugeValues gauges, String group, ManagedView view) {
+        if (view.timers() > 0 || view.fired() > 0) {
+            gauges.add(Metric.PENDING_TIMERS, view.timers(), "group", group);
+            gauges.add(Metric.TIMER_OVERDUE_SECONDS, view.overdueMillis() / 1e3, "group", group);
+        }
+        if (view.effects() > 0 || view.emits()) {
+            gauges.add(Metric.PENDING_EFFECTS, view.effects(), "group", group);
+            gauges.add(Metric.PENDING_EFFECT_BYTES, (double) view.effectBytes(), "group", group);
+            gauges.add(Metric.EFFECT_AGE_SECONDS, view.oldestEffectMillis() / 1e3, "group", group);
+            gauges.add(Metric.FAILING_EFFECTS, view.delivering().failing(), "group", group);
+        }
+        if (view.keys() > 0) {
+            gauges.add(Metric.IDEMPOTENCY_KEYS, view.keys(), "group", group);
+            gauges.add(Metric.IDEMPOTENCY_KEY_BYTES, (double) view.keyBytes(), "group", group);
+            gauges.add(Metric.IDEMPOTENCY_KEY_AGE_SECONDS, view.oldestKeyMillis() / 1e3, "group", group);
+        }
+        if (view.version() > 0 || view.supportedVersion() > 0) {
+            gauges.add(Metric.MACHINE_VERSION, view.version(), "group", group);
         }
     }
 

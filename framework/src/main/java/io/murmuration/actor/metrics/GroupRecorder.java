@@ -1,5 +1,6 @@
 package io.murmuration.actor.metrics;
 
+import io.murmuration.core.apply.LeaderCounts;
 import io.murmuration.core.election.Effect.Became;
 import io.murmuration.core.election.Effect.LeaderIs;
 import io.murmuration.core.election.Role;
@@ -69,6 +70,16 @@ public final class GroupRecorder {
     public void applied(long entries) {
         if (node.enabled && entries > 0) {
             node.applied.add(entries);
+        }
+    }
+
+    /** Counts what a Machine has done between two readings of its counts. */
+    public void worked(LeaderCounts before, LeaderCounts after) {
+        if (node.enabled && !after.equals(before)) {
+            node.timersFired.add(after.fired() - before.fired());
+            node.effectAttempts.add(after.attempts() - before.attempts());
+            node.effectFailures.add(after.failures() - before.failures());
+            node.foldExceptions.add(after.exceptions() - before.exceptions());
         }
     }
 

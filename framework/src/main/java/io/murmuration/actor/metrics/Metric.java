@@ -18,6 +18,10 @@ enum Metric {
     LEADER_CHANGES("Leaders of new terms that this node's replicas have seen, after each one's first."),
     REPLICA_FAILURES("Times that a replica on this node has stopped because of an error."),
     SNAPSHOTS("Snapshots that this node has taken, received or failed to take."),
+    TIMERS_FIRED("Timers that have fired in groups while this node led them."),
+    EFFECT_ATTEMPTS("Attempts to deliver an effect that this node has started."),
+    EFFECT_FAILURES("Attempts to deliver an effect that have failed or timed out on this node."),
+    FOLD_EXCEPTIONS("Commands that this node, as leader, has rejected because their fold threw."),
     JOURNAL_WRITE_DURATION("Time until a replica's write is durable, including its wait in the journal's queue."),
     FSYNC_DURATION("Duration of the embedded journal's fsyncs."),
 
@@ -32,6 +36,8 @@ enum Metric {
     MAX_APPLY_LAG_ENTRIES("The most committed entries that any replica on this node has yet to apply."),
     MAX_LOG_USAGE_RATIO("Size of the fullest log on this node, as a fraction of its limit."),
     MAX_SNAPSHOT_AGE_SECONDS("The largest snapshot age of any replica on this node."),
+    MAX_TIMER_OVERDUE_SECONDS("How overdue the earliest timer of any replica on this node is."),
+    MAX_EFFECT_AGE_SECONDS("The age of the oldest undelivered effect of any replica on this node."),
     DISK_USED_BYTES("Size of the files in the data directory."),
     DISK_FREE_BYTES("Space available on the data directory's file system."),
     DISK_CAPACITY_BYTES("Size of the data directory's file system."),
@@ -46,7 +52,19 @@ enum Metric {
     LOG_BYTES("Size of the replica's log in memory."),
     SNAPSHOT_INDEX("The last index in the replica's newest snapshot, or 0."),
     SNAPSHOT_AGE_SECONDS("Time since the replica stored its newest snapshot."),
-    FOLLOWER_LAG_ENTRIES("Entries of the leader's log that the follower has not acknowledged.");
+    FOLLOWER_LAG_ENTRIES("Entries of the leader's log that the follower has not acknowledged."),
+
+    // Gauges of a group that uses the feature
+    PENDING_TIMERS("Timers that have not fired."),
+    TIMER_OVERDUE_SECONDS("How long the earliest timer has been due, or 0."),
+    PENDING_EFFECTS("Effects that await delivery."),
+    PENDING_EFFECT_BYTES("Size of the effects that await delivery."),
+    EFFECT_AGE_SECONDS("Time since the oldest undelivered effect was emitted, or 0."),
+    FAILING_EFFECTS("Effects whose last attempt on this node failed."),
+    IDEMPOTENCY_KEYS("Idempotency keys that are retained."),
+    IDEMPOTENCY_KEY_BYTES("Size of the retained idempotency keys and their replies."),
+    IDEMPOTENCY_KEY_AGE_SECONDS("Elapsed log time since the oldest retained idempotency key was used."),
+    MACHINE_VERSION("The active machine version.");
 
     private final String description;
 

@@ -17,6 +17,10 @@ final class NodeRecorder {
     final LongAdder snapshotsTaken = new LongAdder();
     final LongAdder snapshotsReceived = new LongAdder();
     final LongAdder snapshotsFailed = new LongAdder();
+    final LongAdder timersFired = new LongAdder();
+    final LongAdder effectAttempts = new LongAdder();
+    final LongAdder effectFailures = new LongAdder();
+    final LongAdder foldExceptions = new LongAdder();
     final Latency journalWrites = new Latency();
     final Latency fsyncs = new Latency();
 
@@ -45,6 +49,10 @@ final class NodeRecorder {
         registry.counter(Metric.SNAPSHOTS, Tags.of("result", "taken"), snapshotsTaken);
         registry.counter(Metric.SNAPSHOTS, Tags.of("result", "received"), snapshotsReceived);
         registry.counter(Metric.SNAPSHOTS, Tags.of("result", "failed"), snapshotsFailed);
+        registry.counter(Metric.TIMERS_FIRED, Tags.empty(), timersFired);
+        registry.counter(Metric.EFFECT_ATTEMPTS, Tags.empty(), effectAttempts);
+        registry.counter(Metric.EFFECT_FAILURES, Tags.empty(), effectFailures);
+        registry.counter(Metric.FOLD_EXCEPTIONS, Tags.empty(), foldExceptions);
         journalWrites.add(registry.timer(Metric.JOURNAL_WRITE_DURATION, Tags.empty()));
         fsyncs.add(registry.timer(Metric.FSYNC_DURATION, Tags.empty()));
     }

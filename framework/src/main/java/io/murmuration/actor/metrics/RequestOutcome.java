@@ -12,7 +12,7 @@ enum RequestOutcome {
     SESSION_ENDED,
     UNKNOWN,
     REPLY_LOST,
-    /** A read function or query threw. */
+    /** A read function or query threw, or a fold whose exceptions reject the command. */
     FAILED,
     OVERLOADED,
     TOO_LARGE,
@@ -22,6 +22,8 @@ enum RequestOutcome {
     static RequestOutcome of(@Nullable Throwable failure) {
         if (failure == null) {
             return OK;
+        } else if (failure instanceof NotAppliedException.FoldThrew) {
+            return FAILED;
         } else if (failure instanceof NotAppliedException.Rejected) {
             return REJECTED;
         } else if (failure instanceof NotAppliedException.NoLeader) {

@@ -17,6 +17,7 @@ import io.murmuration.core.election.View;
 import io.murmuration.core.log.FollowerView;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.ClientRpc.Refusal;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.snapshot.SnapshotsView;
@@ -84,6 +85,7 @@ public final class Explainer {
         }
         report(Kind.OTHER_GROUP, replies.otherGroups());
         machine();
+        managed();
         SnapshotsView snapshots = replies.snapshots();
         if (snapshots != null && snapshots.coming() != null) {
             incomingSnapshot(snapshots.coming());
@@ -149,13 +151,15 @@ public final class Explainer {
         long waits = log.commit() - applied;
         if (!machine.hasState()) {
             own(Kind.NOT_APPLIED, StatusReplies.NO_STATE);
+        } else if (machine.managed().waits().copyingMillis() >= 0) {
+            copying(machine.managed().waits().copyingMillis() * 1_000_000, log);
         } else if (machine.paused() && waits > 0 && election.health().fold() >= replies.timeoutNanos()) {
             own(
                     Kind.NOT_APPLIED,
                     String.format(
                             Locale.ROOT,
-                            "This node has paused applying at index %,d for %s to snapshot a state that holds mutable"
-                                    + " objects. Immutable collections avoid the pause.",
+                            "This node has paused applying at index %,d for %s to snapshot or verify a state that"
+                                    + " holds mutable objects. Immutable collections avoid the pause.",
                             applied,
                             seconds(election.health().fold())));
         } else if (waits > 0 && election.health().fold() >= STILL_TIMEOUTS * replies.timeoutNanos()) {
@@ -178,6 +182,43 @@ public final class Explainer {
                             applied,
                             log.commit()));
         }
+    }
+
+    private void copying(long nanos, LogView log) {
+        if (nanos >= replies.timeoutNanos()) {
+            own(
+                    Kind.NOT_ANSWERED,
+                    String.format(
+                            Locale.ROOT,
+                            "This node has been copying its state for %s, because a leader folds commands on a copy"
+                                    + " before it logs them. Commands wait until it ends (%,d bytes are queued). An"
+                                    + " immutable state needs no copy.",
+                            seconds(nanos),
+                            log.room().queued()));
+        }
+    }
+
+    private void managed() {
+        StatusPart.OfMachine machine = replies.machine();
+        LogView log = replies.log();
+        View election = replies.election();
+        if (machine != null && machine.hasState() && log != null && election != null && election.leader() != null) {
+            findings.addAll(new ManagedExplainer(
+                            machine.managed(), log, election.leader(), election.term(), replies.timeoutNanos())
+                    .findings());
+        }
+    }
+
+    /** Whether this node leads, and holds commands back until its Machine has tried them. */
+    private boolean queuesForDryRuns() {
+        StatusPart.OfMachine machine = replies.machine();
+        LogView log = replies.log();
+        return machine != null
+                && (machine.managed().emits() || machine.managed().rejectsOnException())
+                && machine.managed().featureLevel() >= FeatureLevel.MANAGED_STATE
+                && log != null
+                && log.leading() != null
+                && log.room().queued() > 0;
     }
 
     private void snapshotFailed(SnapshotsView.Failure failure) {
@@ -247,6 +288,11 @@ public final class Explainer {
                             + "). Reduce the load, and run explain on the leader.");
         } else if (gateway.leader() == null) {
             group(Kind.NOT_ANSWERED, waiting + "no leader is known to send it to (last refusal: " + last + ").");
+        } else if (queuesForDryRuns()) {
+            group(
+                    Kind.NOT_ANSWERED,
+                    waiting + "this leader folds commands in a dry run before it logs them, and some are queued. If"
+                            + " nothing else is reported, the folds are too slow for the load.");
         } else if (asked != null) {
             group(
                     Kind.NOT_ANSWERED,

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param supportedVersion the version that this node's state machine declares
  * @param featureLevel the applied feature level
  * @param timers the number of pending timers
- * @param overdueMillis how long the earliest timer has been due by this node's clock; 0 if none is due
+ * @param overdueMillis how long the earliest timer has been due in the elapsed time that an entry would have now; 0 if
+ *     none is due
  * @param fired the timers that have fired
  * @param effects the number of undelivered effects
  * @param effectBytes their approximate size
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param keyBytes their approximate size, with replies
  * @param oldestKeyMillis the elapsed log time since the oldest was used; 0 if there is none
  * @param exceptions the commands that were rejected because their fold threw
+ * @param emits whether the state machine declares effects
+ * @param rejectsOnException whether it rejects a command whose fold throws
+ * @param waits what has made no progress
  */
 public record ManagedView(
         int version,
@@ -37,11 +41,14 @@ public record ManagedView(
         int keys,
         long keyBytes,
         long oldestKeyMillis,
-        long exceptions) {
+        long exceptions,
+        boolean emits,
+        boolean rejectsOnException,
+        Waits waits) {
 
     /** The view of a Machine that has applied nothing. */
-    public static final ManagedView EMPTY =
-            new ManagedView(0, 0, 0, 0, 0, 0, 0, 0, 0, new Delivering(0, 0, 0, 0, null), 0, 0, 0, 0);
+    public static final ManagedView EMPTY = new ManagedView(
+            0, 0, 0, 0, 0, 0, 0, 0, 0, new Delivering(0, 0, 0, 0, null), 0, 0, 0, 0, false, false, Waits.NONE);
 
     static ManagedView of(AppliedState<?> state, int supportedVersion, Delivering delivering, long millis) {
         ManagedTables tables = state.managed();
@@ -64,7 +71,29 @@ public record ManagedView(
                 tables.keys.count(),
                 tables.keys.bytes(),
                 key == null ? 0 : time.elapsedMillis() - key.elapsedMillis(),
-                state.exceptions());
+                state.exceptions(),
+                false,
+                false,
+                Waits.NONE);
+    }
+
+    /**
+     * What this replica has seen waiting. All are unset for a state machine that has no {@link LeaderTasks} to do.
+     *
+     * @param term the term of the last applied entry
+     * @param termMillis the time since this replica applied the first entry of that term
+     * @param stuckMillis how long one effect has been the oldest in that term; 0 below twice the handler's timeout
+     * @param copyingMillis how long the state has been copied for dry runs; negative if no copy is in progress
+     * @param backlogFull which limit of the backlog is reached, as a sentence that may contain a key; null if none is
+     */
+    public record Waits(
+            long term,
+            long termMillis,
+            long stuckMillis,
+            long copyingMillis,
+            @Nullable String backlogFull) {
+        /** Nothing waits. */
+        public static final Waits NONE = new Waits(0, 0, 0, -1, null);
     }
 
     /**

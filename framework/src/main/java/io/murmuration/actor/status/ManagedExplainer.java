@@ -1,0 +1,153 @@
+package io.murmuration.actor.status;
+
+import static io.murmuration.actor.status.FollowerExplainer.seconds;
+
+import io.murmuration.Finding;
+import io.murmuration.Finding.Kind;
+import io.murmuration.core.apply.ManagedView;
+import io.murmuration.core.log.LogView;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Printable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Explains why timers do not fire or effects are not delivered, in a group that has a leader. None of these findings
+ * {@linkplain Kind#affectsReplication affects replication}.
+ *
+ * @param view this node's Machine
+ * @param log this node's log
+ * @param leader the leader's name
+ * @param term the leader's term
+ * @param timeoutNanos the election timeout T
+ */
+record ManagedExplainer(ManagedView view, LogView log, String leader, long term, long timeoutNanos) {
+    /** How many T a leader gets to activate a feature level, and to catch up with timers and effects. */
+    static final long PATIENCE_TIMEOUTS = 10;
+
+    private static final int TEXT_CHARS_MAX = 500;
+
+    List<Finding> findings() {
+        List<Finding> findings = new ArrayList<>();
+        LogView.Leading leading = log.leading();
+        if (log.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
+            boolean lasts =
+                    hasSettled() || (leading != null && !leading.holdingBack().isEmpty());
+            if (lasts && !waitingForLevel().isEmpty()) {
+                findings.add(new Finding(Kind.UPGRADE_PENDING, null, level()));
+            }
+            return findings;
+        }
+        ManagedView.Failing failing = view.delivering().longest();
+        if (failing != null) {
+            findings.add(new Finding(Kind.EFFECT_FAILING, null, failing(failing)));
+        } else if (hasSettled() && isLong(view.waits().stuckMillis())) {
+            findings.add(new Finding(Kind.EFFECTS_DELAYED, null, delayed()));
+        }
+        String full = view.waits().backlogFull();
+        if (full != null && view.waits().term() == term) {
+            findings.add(new Finding(Kind.BACKLOG_FULL, null, full(full)));
+        }
+        // Only the leader's clock decides when a timer is due.
+        if (leading != null && hasSettled() && isLong(view.overdueMillis())) {
+            findings.add(new Finding(Kind.TIMERS_OVERDUE, null, overdue()));
+        }
+        return findings;
+    }
+
+    private boolean hasSettled() {
+        return view.waits().term() == term && isLong(view.waits().termMillis());
+    }
+
+    private boolean isLong(long millis) {
+        return TimeUnit.MILLISECONDS.toNanos(millis) >= PATIENCE_TIMEOUTS * timeoutNanos;
+    }
+
+    private List<String> waitingForLevel() {
+        List<String> waiting = new ArrayList<>();
+        if (view.timers() > 0) {
+            waiting.add(String.format(Locale.ROOT, "timers do not fire (%,d pending)", view.timers()));
+        }
+        if (view.effects() > 0) {
+            waiting.add(String.format(Locale.ROOT, "effects are not delivered (%,d pending)", view.effects()));
+        }
+        if (view.rejectsOnException()) {
+            waiting.add("a fold that throws stops the replicas despite rejectingOnException()");
+        }
+        return waiting;
+    }
+
+    private String level() {
+        LogView.Leading leading = log.leading();
+        String remedy;
+        if (leading == null) {
+            remedy = "Run explain on the leader, " + leader + ", to see which members hold it back. If it names none,"
+                    + " upgrade that node.";
+        } else if (!leading.holdingBack().isEmpty()) {
+            remedy = "It is held back by " + String.join(", ", leading.holdingBack()) + ". Start or upgrade those"
+                    + " nodes, and check their murmuration.feature-level-max.";
+        } else if (leading.change() != null) {
+            remedy = "It cannot be activated during the membership change.";
+        } else {
+            remedy = "Raise murmuration.feature-level-max on this node, " + leader + ", and on any other that sets it.";
+        }
+        return "Until the group activates feature level " + FeatureLevel.MANAGED_STATE + ", "
+                + String.join(", and ", waitingForLevel()) + ". " + remedy;
+    }
+
+    private String failing(ManagedView.Failing effect) {
+        String error = Printable.of(effect.error(), TEXT_CHARS_MAX);
+        return String.format(
+                Locale.ROOT,
+                "An effect is failing (key %s, type %s, id %s, attempts %,d): %s%s It is retried until it succeeds, and"
+                        + " later effects of its key wait. Repair its receiver, or deploy a handler that completes"
+                        + " it. Failing effects: %,d of %,d pending.",
+                Printable.quoted(effect.key()),
+                Printable.of(effect.type(), TEXT_CHARS_MAX),
+                effect.id(),
+                effect.attempts(),
+                error,
+                error.endsWith(".") ? "" : ".",
+                view.delivering().failing(),
+                view.effects());
+    }
+
+    private String delayed() {
+        return String.format(
+                Locale.ROOT,
+                "Effects await delivery (count %,d), the oldest for %s. %s",
+                view.effects(),
+                time(Math.max(view.oldestEffectMillis(), view.waits().stuckMillis())),
+                log.leading() == null
+                        ? askLeader()
+                        : "None is failing, and " + view.delivering().running() + " attempts are in progress. Make the"
+                                + " handlers faster, or raise the concurrency in DeliverySettings.");
+    }
+
+    private String full(String limit) {
+        return "The effect backlog is full: " + Printable.of(limit, TEXT_CHARS_MAX)
+                + " Commands that would add to it are refused, and such timers are postponed. "
+                + (log.leading() == null
+                        ? askLeader()
+                        : "Repair or speed up the handlers, or raise the limits in limitingEffects.");
+    }
+
+    private String askLeader() {
+        return "Run explain on the leader, " + leader + ", which delivers them.";
+    }
+
+    private String overdue() {
+        return String.format(
+                Locale.ROOT,
+                "The earliest timer is overdue by %s (%,d pending). If the log commits normally, timers are due faster"
+                        + " than their folds run. Spread their delays, or make the folds faster.",
+                time(view.overdueMillis()),
+                view.timers());
+    }
+
+    private static String time(long millis) {
+        return seconds(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+}
