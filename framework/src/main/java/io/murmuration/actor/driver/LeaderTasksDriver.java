@@ -5,6 +5,7 @@ import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.apply.DryRunCopy;
 import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.LeaderCounts;
 import io.murmuration.core.apply.LeaderPort;
 import io.murmuration.core.apply.LeaderPort.Attempt;
 import io.murmuration.core.apply.LeaderTasks;
@@ -13,6 +14,7 @@ import io.murmuration.core.apply.ManagedView;
 import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Printable;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -75,6 +77,10 @@ final class LeaderTasksDriver implements LeaderPort {
         tasks.stop();
     }
 
+    LeaderCounts counts() {
+        return tasks.counts();
+    }
+
     ManagedView view() {
         return tasks.view(host.millis());
     }
@@ -127,9 +133,9 @@ final class LeaderTasksDriver implements LeaderPort {
                 .warn(
                         "[{} machine] {}{}",
                         replica.label(),
-                        sentence,
+                        Printable.of(sentence),
                         unreported == 0 ? "" : " suppressed=" + unreported,
-                        cause);
+                        Printable.failure(cause));
         unreported = 0;
     }
 }

@@ -9,6 +9,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.LeaderCounts;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.Port;
 import io.murmuration.core.apply.Reader;
@@ -78,6 +79,10 @@ public final class MachineDriver implements Port {
     public StatusPart status() {
         return new StatusPart.OfMachine(
                 core.applied().index(), core.sessions().count(), core.hasState(), core.isPaused(), leading.view());
+    }
+
+    public LeaderCounts counts() {
+        return leading.counts();
     }
 
     public void stop() {

@@ -5,6 +5,7 @@ import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.metrics.GroupRecorder;
+import io.murmuration.core.apply.LeaderCounts;
 import io.murmuration.core.apply.Machine;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.Behavior;
@@ -62,7 +63,9 @@ public final class MachineActor {
                         ask.replyTo().tell(driver.status());
                     } else if (!(message instanceof ReplicaRefs)) {
                         long before = core.applied().index();
+                        LeaderCounts counted = driver.counts();
                         driver.receive(message);
+                        recorder.worked(counted, driver.counts());
                         // A snapshot moves the index without applying entries.
                         if (!(message instanceof MachineMessage.Restore)) {
                             recorder.applied(core.applied().index() - before);

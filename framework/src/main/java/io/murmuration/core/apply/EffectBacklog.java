@@ -97,6 +97,16 @@ final class EffectBacklog {
         return null;
     }
 
+    /** Like {@link #whyFull}, for the first key that can take no more effects. Visits every key. */
+    @Nullable
+    String whyAnyFull(MachineOptions.Backlog limit) {
+        return byKey.keySet().stream()
+                .map(key -> whyFull(key, limit))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
     /** The effect that has waited longest, or null if there is none. Visits every key. */
     ManagedState.@Nullable Effect oldest() {
         return byKey.values().stream()

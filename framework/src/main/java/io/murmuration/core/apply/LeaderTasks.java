@@ -33,6 +33,7 @@ public final class LeaderTasks {
     private final LeaderPort port;
     private final DryRuns dryRuns;
     private final Deliveries deliveries;
+    private final ManagedObserver observer;
     /** Bounded by the outstanding ticks and the backlog's keys. */
     private final List<Payload> unsent = new ArrayList<>(0);
 
@@ -54,6 +55,7 @@ public final class LeaderTasks {
         this.port = port;
         this.dryRuns = new DryRuns(machine.blueprint(), state, port);
         this.deliveries = new Deliveries(limits, port);
+        this.observer = new ManagedObserver(state, options, limits);
     }
 
     /** {@return whether {@link #step} has anything to do; cheap, and false for a state machine that uses no task} */
@@ -157,6 +159,7 @@ public final class LeaderTasks {
             deliveries.step(now);
             send(now);
         }
+        observer.step(ticks != null, dryRuns.isCopying(), deliveries.view(), millis);
     }
 
     private void send(long now) {
@@ -180,6 +183,11 @@ public final class LeaderTasks {
 
     /** {@return a view at the given wall-clock time} */
     public ManagedView view(long millis) {
-        return ManagedView.of(state, options.version(), deliveries.view(), millis);
+        return observer.view(deliveries.view(), millis);
+    }
+
+    /** {@return what this Machine has done as leader, as of the last {@link #step}} */
+    public LeaderCounts counts() {
+        return observer.counts();
     }
 }

@@ -105,6 +105,6 @@ final class ManagedObserver {
                         termMillis,
                         unmoved < stuckAfterMillis ? 0 : unmoved,
                         copying ? Math.max(0, millis - copyingSince) : -1,
-                        null));
+                        tables.effects.whyAnyFull(options.backlog())));
     }
 }

@@ -1,6 +1,5 @@
 package io.murmuration.core.apply;
 
-import io.murmuration.core.model.ManagedState;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -49,33 +48,6 @@ public record ManagedView(
     /** The view of a Machine that has applied nothing. */
     public static final ManagedView EMPTY = new ManagedView(
             0, 0, 0, 0, 0, 0, 0, 0, 0, new Delivering(0, 0, 0, 0, null), 0, 0, 0, 0, false, false, Waits.NONE);
-
-    static ManagedView of(AppliedState<?> state, int supportedVersion, Delivering delivering, long millis) {
-        ManagedTables tables = state.managed();
-        ManagedState.Timer timer = tables.timers.first();
-        ManagedState.Effect effect = tables.effects.oldest();
-        ManagedState.Key key = tables.keys.oldest();
-        LogTime time = state.time();
-        long elapsed = time.elapsedMillis() + Math.max(0, millis - time.clockMillis());
-        return new ManagedView(
-                tables.version,
-                supportedVersion,
-                state.members().featureLevel(),
-                tables.timers.count(),
-                timer == null ? 0 : Math.max(0, elapsed - timer.dueMillis()),
-                state.fired(),
-                tables.effects.count(),
-                tables.effects.bytes(),
-                effect == null ? 0 : Math.max(0, millis - effect.timeMillis()),
-                delivering,
-                tables.keys.count(),
-                tables.keys.bytes(),
-                key == null ? 0 : time.elapsedMillis() - key.elapsedMillis(),
-                state.exceptions(),
-                false,
-                false,
-                Waits.NONE);
-    }
 
     /**
      * What this replica has seen waiting. All are unset for a state machine that has no {@link LeaderTasks} to do.
