@@ -21,6 +21,10 @@
   <dependencies>
     <dependency>
       <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-cluster-bootstrap</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
       <artifactId>murmuration-persistence</artifactId>
     </dependency>
     <dependency>
@@ -36,9 +40,9 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
+      <!-- The demo starts its JVMs with it. A service needs it only in scope test. -->
       <groupId>io.murmuration</groupId>
       <artifactId>murmuration-testkit</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -1,0 +1,171 @@
+package io.murmuration.examples.inventory;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import io.murmuration.NotAppliedException;
+import io.murmuration.Replica;
+import io.murmuration.examples.inventory.Inventory.Confirm;
+import io.murmuration.examples.inventory.Inventory.Reserve;
+import io.murmuration.examples.inventory.Inventory.Restock;
+import io.murmuration.examples.inventory.Inventory.Shortage;
+import io.murmuration.machine.Keys;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Serves the inventory as JSON. Any node accepts any request. */
+final class HttpApi implements HttpHandler {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int QUANTITY_MAX = 1_000_000;
+    private static final int HOLD_SECONDS_MAX = 86_400;
+    private static final Pattern PATH = Pattern.compile("/(\\w+)/([^/]+)(/\\w+)?");
+    private static final String ROUTES = "Use GET /items/ITEM, POST /items/ITEM/restock?quantity=N,"
+            + " POST /items/ITEM/reserve?quantity=N&seconds=N, GET /reservations/ID or POST /reservations/ID/confirm.";
+
+    private final Replica<Inventory> inventory;
+
+    private record Response(int status, Object body) {}
+
+    HttpApi(Replica<Inventory> inventory) {
+        this.inventory = inventory;
+    }
+
+    @Override
+    public void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            Response response;
+            try {
+                // The wait ends after murmuration.ask-timeout.
+                response = route(exchange)
+                        .exceptionally(failure -> failed(Objects.requireNonNullElse(failure.getCause(), failure)))
+                        .toCompletableFuture()
+                        .join();
+            } catch (IllegalArgumentException invalid) {
+                response = error(400, String.valueOf(invalid.getMessage()));
+            }
+            exchange.getResponseHeaders().set("Content-Type", "application/json");
+            boolean head = exchange.getRequestMethod().equals("HEAD");
+            exchange.sendResponseHeaders(response.status(), head ? -1 : 0);
+            if (!head) {
+                exchange.getResponseBody().write(JSON.writeValueAsBytes(response.body()));
+                exchange.getResponseBody().write('\n');
+            }
+        }
+    }
+
+    private CompletionStage<Response> route(HttpExchange request) {
+        Matcher path = PATH.matcher(request.getRequestURI().getPath());
+        if (!path.matches()) {
+            return CompletableFuture.completedFuture(error(404, ROUTES));
+        }
+        String name = path.group(2);
+        return switch (request.getRequestMethod() + " " + path.group(1) + Objects.toString(path.group(3), "")) {
+            case "GET items" -> available(item(name));
+            case "GET reservations" -> reservation(id(name));
+            case "POST items/restock" ->
+                inventory
+                        .ask(key(request), new Restock(item(name), number(request, "quantity", QUANTITY_MAX)))
+                        .thenApply(available -> ok("available", available));
+            case "POST items/reserve" -> reserve(request, item(name));
+            case "POST reservations/confirm" ->
+                inventory.ask(key(request), new Confirm(id(name))).thenApply(none -> ok("confirmed", true));
+            default -> CompletableFuture.completedFuture(error(404, ROUTES));
+        };
+    }
+
+    private CompletionStage<Response> reserve(HttpExchange request, String item) {
+        int quantity = number(request, "quantity", QUANTITY_MAX);
+        Duration hold = Duration.ofSeconds(number(request, "seconds", HOLD_SECONDS_MAX));
+        // sample ask begins
+        CompletionStage<UUID> reserved = inventory.ask(key(request), new Reserve(item, quantity, hold));
+        // sample ask ends
+        return reserved.thenApply(id -> ok("id", id));
+    }
+
+    private CompletionStage<Response> available(String item) {
+        return inventory.read(state -> ok("available", state.available(item)));
+    }
+
+    private CompletionStage<Response> reservation(UUID id) {
+        return inventory.read(state -> Optional.ofNullable(state.reservations().get(id))
+                .map(open -> new Response(200, open))
+                .orElseGet(() -> error(404, "The reservation has expired, has shipped, or never existed.")));
+    }
+
+    // sample failures begins
+    private static Response failed(Throwable failure) {
+        if (failure instanceof NotAppliedException.KeyReused) {
+            return error(422, "This Idempotency-Key belongs to a different request. Use a new key.");
+        }
+        if (failure instanceof NotAppliedException.FoldThrew threw) {
+            return error(500, threw.reason());
+        }
+        if (failure instanceof NotAppliedException.Rejected rejected) {
+            return rejected.value(Shortage.class)
+                    .map(shortage -> error(409, "Only " + shortage.available() + " available."))
+                    .orElseGet(() -> error(409, rejected.reason()));
+        }
+        // Not applied, or the outcome is unknown. Either way, the caller retries with the same key.
+        return error(failure instanceof NotAppliedException ? 503 : 504, String.valueOf(failure.getMessage()));
+    }
+    // sample failures ends
+
+    private static String key(HttpExchange request) {
+        List<String> keys = request.getRequestHeaders().get("Idempotency-Key");
+        if (keys == null
+                || keys.size() != 1
+                || keys.get(0).isEmpty()
+                || keys.get(0).length() > Keys.LENGTH_MAX) {
+            throw new IllegalArgumentException("Send one Idempotency-Key header of 1 to " + Keys.LENGTH_MAX
+                    + " characters. Choose a new key for each request, and keep it for retries.");
+        }
+        return keys.get(0);
+    }
+
+    private static String item(String name) {
+        if (!name.matches("[A-Za-z0-9_-]{1,64}")) {
+            throw new IllegalArgumentException(
+                    "The item \"" + name + "\" is invalid; use 1 to 64 letters, digits, hyphens and underscores.");
+        }
+        return name;
+    }
+
+    private static UUID id(String text) {
+        if (!text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
+            throw new IllegalArgumentException(
+                    "The reservation id \"" + text + "\" is invalid; use the UUID that reserve returned.");
+        }
+        return UUID.fromString(text);
+    }
+
+    private static int number(HttpExchange request, String name, int max) {
+        List<String> values = Pattern.compile("&")
+                .splitAsStream(Objects.toString(request.getRequestURI().getQuery(), ""))
+                .filter(parameter -> parameter.startsWith(name + "="))
+                .map(parameter -> parameter.substring(name.length() + 1))
+                .toList();
+        int value = values.size() == 1 && values.get(0).matches("\\d{1,9}") ? Integer.parseInt(values.get(0)) : 0;
+        if (value < 1 || value > max) {
+            throw new IllegalArgumentException("The query parameter " + name + " is "
+                    + (values.isEmpty() ? "missing" : values) + "; give one whole number from 1 to " + max + ".");
+        }
+        return value;
+    }
+
+    private static Response ok(String field, Object value) {
+        return new Response(200, Map.of(field, value));
+    }
+
+    private static Response error(int status, String message) {
+        return new Response(status, Map.of("error", message));
+    }
+}
