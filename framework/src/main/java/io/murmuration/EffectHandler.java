@@ -17,8 +17,9 @@ public interface EffectHandler<E> {
      * @param effect the value that the fold emitted
      * @param delivery the effect's id, and the number of this attempt
      * @return a stage that completes when the effect is done. If its value is a {@link io.murmuration.machine.Command},
-     *     that command is applied, once for the effect; any other value is ignored. If the stage fails or times out,
-     *     the effect is retried
+     *     that command is applied, once for the effect; any other value is ignored. If the stage fails, the effect is
+     *     retried. At the timeout, and when leadership ends, the stage is cancelled and a call that has not returned is
+     *     interrupted
      * @throws Exception to have the effect retried
      */
     CompletionStage<?> handle(E effect, Delivery delivery) throws Exception;

@@ -14,6 +14,7 @@ import io.murmuration.machine.Command;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -31,8 +32,34 @@ public final class EffectRunner {
     private final Codec codec;
     private final int commandBytesMax;
     private final Executor executor;
-    /** The attempts that are queued or in progress, which the Machine bounds. Each is completed by its handler. */
-    private final Map<Long, CompletableFuture<CompletionStage<?>>> wanted = new ConcurrentHashMap<>();
+    /** The attempts that are queued or in progress, which the Machine bounds. */
+    private final Map<Long, Call> wanted = new ConcurrentHashMap<>();
+    /**
+     * The keys whose handler has not returned. One that blocks therefore holds one thread, however often it times out.
+     */
+    private final Set<String> calling = ConcurrentHashMap.newKeySet();
+
+    /** One attempt's call of the handler. */
+    private static final class Call {
+        final CompletableFuture<CompletionStage<?>> returned = new CompletableFuture<>();
+        private @Nullable Thread thread;
+
+        synchronized void enter() {
+            thread = Thread.currentThread();
+        }
+
+        /** Clears an interrupt, so that it cannot reach the thread's next task. */
+        synchronized void leave() {
+            thread = null;
+            var unused = Thread.interrupted();
+        }
+
+        synchronized void interrupt() {
+            if (thread != null) {
+                thread.interrupt();
+            }
+        }
+    }
 
     public EffectRunner(Group<?> group, Codec codec, int commandBytesMax, Executor executor) {
         this.group = group;
@@ -55,26 +82,42 @@ public final class EffectRunner {
 
     /** Starts an attempt. Unless it is abandoned first, {@code done} gets its result on another thread. */
     void start(Attempt attempt, Consumer<MachineMessage> done) {
-        CompletableFuture<CompletionStage<?>> started = new CompletableFuture<>();
-        wanted.put(attempt.id(), started);
+        Call call = new Call();
+        wanted.put(attempt.id(), call);
         executor.execute(() -> {
-            if (wanted.containsKey(attempt.id())) {
-                CompletionStage<?> stage = call(attempt.effect(), attempt.number());
-                started.complete(stage);
-                var unused = stage.whenComplete((value, failure) -> {
-                    if (wanted.remove(attempt.id()) != null) {
-                        done.accept(outcome(attempt.id(), value, failure));
-                    }
-                });
-            }
+            CompletionStage<?> stage = run(attempt, call);
+            call.returned.complete(stage);
+            var unused = stage.whenComplete((value, failure) -> {
+                if (wanted.remove(attempt.id()) != null) {
+                    done.accept(outcome(attempt.id(), value, failure));
+                }
+            });
         });
     }
 
-    /** Keeps a queued attempt from starting, and cancels the stage of one that has. */
+    private CompletionStage<?> run(Attempt attempt, Call call) {
+        String key = attempt.effect().key();
+        if (!calling.add(key)) {
+            return CompletableFuture.failedFuture(new IllegalStateException(
+                    "The handler has not returned from an earlier attempt with this key, and ignores interrupts."));
+        }
+        call.enter();
+        try {
+            return wanted.containsKey(attempt.id())
+                    ? call(attempt.effect(), attempt.number())
+                    : new CompletableFuture<>();
+        } finally {
+            call.leave();
+            calling.remove(key);
+        }
+    }
+
+    /** Keeps a queued attempt from starting, interrupts a handler that has not returned, and cancels its stage. */
     void abandon(Attempt attempt) {
-        CompletableFuture<CompletionStage<?>> started = wanted.remove(attempt.id());
-        if (started != null) {
-            var unused = started.thenAcceptAsync(EffectRunner::cancel, executor);
+        Call call = wanted.remove(attempt.id());
+        if (call != null) {
+            call.interrupt();
+            var unused = call.returned.thenAcceptAsync(EffectRunner::cancel, executor);
         }
     }
 

@@ -140,8 +140,6 @@ public class CodecTypeCheckTest {
 
     record ObjectReply() implements Command<Object> {}
 
-    record VoidReply() implements Command<Void> {}
-
     record NumberReply() implements Command<Number> {}
 
     record CollectionReply() implements Command<Collection<Optional<Number>>> {}
@@ -151,7 +149,6 @@ public class CodecTypeCheckTest {
         assertRefused(0L, Generic.class).hasMessageContaining("Generic").hasMessageContaining("type parameters");
         assertRefused(0L, Untyped.class).hasMessageContaining("Untyped");
         assertRefused(0L, ObjectReply.class).hasMessageContaining("ObjectReply").hasMessageContaining("Command<Long>");
-        assertRefused(0L, VoidReply.class).hasMessageContaining("VoidReply").hasMessageContaining("Void");
         assertRefused(0L, NumberReply.class).hasMessageContaining("the reply of NumberReply");
     }
 

@@ -11,6 +11,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Snapshot;
 import java.nio.ByteBuffer;
@@ -95,8 +96,36 @@ class SnapshotFormatTest {
         samples.put("Snapshot with all that there can be", FULL);
         samples.put("Snapshot of an empty machine", EMPTY);
         samples.put("Snapshot after an activation", at(WireSamples.ACTIVATED));
+        samples.put(
+                "Snapshot with managed state",
+                managed(WireSamples.THREE.withFeatureLevel(3).withMachineVersion(2)));
+        samples.put("Snapshot with managed state before an activation", managed(WireSamples.THREE));
 
         return samples;
+    }
+
+    private static Snapshot managed(Members members) {
+        ManagedState managed = new ManagedState(
+                2,
+                List.of(
+                        new ManagedState.Timer("a", 5, 0, WireSamples.ADD),
+                        new ManagedState.Timer("ß", 5, 1, WireSamples.RESET)),
+                List.of(new ManagedState.Effect("a", WireSamples.LIFE, 6, 1_795_000_000_000L, WireSamples.ADD)),
+                new ManagedState.Retention(60_000, 4_096),
+                List.of(new ManagedState.Key("k", -7, 6, 2, new Reply.Declined("no", WireSamples.ADD))));
+        return new Snapshot(
+                WireSamples.GROUP,
+                new EntryId(7, 3),
+                members,
+                1,
+                2,
+                3,
+                4,
+                5,
+                List.of(),
+                List.of(),
+                state(WireSamples.ADD),
+                managed);
     }
 
     private static Snapshot at(Members members) {
@@ -138,11 +167,11 @@ class SnapshotFormatTest {
     @Test
     void refusesAnotherVersion() {
         byte[] bytes = SnapshotFormat.toBlocks(FULL, MAX).joined();
-        bytes[0] = SnapshotFormat.SUCCESSOR + 1;
+        bytes[0] = SnapshotFormat.WITH_MANAGED_STATE + 1;
 
         assertThatThrownBy(() -> SnapshotFormat.fromBlocks(Blocks.of(bytes)))
                 .isInstanceOf(MalformedException.class)
-                .hasMessageContaining("version " + (SnapshotFormat.SUCCESSOR + 1))
+                .hasMessageContaining("version " + (SnapshotFormat.WITH_MANAGED_STATE + 1))
                 .hasMessageContaining("same version");
     }
 

@@ -16,9 +16,11 @@ import io.murmuration.core.model.Epoch;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.Order;
@@ -33,6 +35,7 @@ import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.Ticket;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,8 +65,34 @@ public final class WireSamples {
 
     private WireSamples() {}
 
-    /** One of each payload, two of them with the same manifest. */
+    /** One of each payload. */
     static List<Entry> entries() {
+        List<Entry> all = new ArrayList<>(baseEntries());
+        for (Payload payload : List.of(
+                new Payload.Tick(),
+                new Payload.EffectCompleted("ß", LIFE, ADD),
+                new Payload.EffectCompleted("k", LIFE, null),
+                new Payload.RetentionSet(new ManagedState.Retention(60_000, 4_096)),
+                new Payload.Aborted(
+                        new Payload.Proposed(7, 303, 300, new KeyedCommand("key", -7, ADD).wrapped()),
+                        new ClientRpc.Reply.Aborted(ClientRpc.Reply.Aborted.Cause.FOLD_THREW, "threw")),
+                new Payload.MembersSet(THREE.withFeatureLevel(3).withMachineVersion(2)))) {
+            all.add(new Entry(new EntryId(LARGE + all.size(), 3), 4, payload));
+        }
+        return all;
+    }
+
+    private static List<ClientRpc.Outcome> extendedOutcomes() {
+        List<ClientRpc.Outcome> all = new ArrayList<>();
+        all.add(new ClientRpc.Outcome(1, 8, new ClientRpc.Reply.Declined("no", ADD)));
+        for (ClientRpc.Reply.Aborted.Cause cause : ClientRpc.Reply.Aborted.Cause.values()) {
+            all.add(new ClientRpc.Outcome(all.size() + 1, 9, new ClientRpc.Reply.Aborted(cause, cause.name())));
+        }
+        return all;
+    }
+
+    /** One of each payload of feature level 0, two of them with the same manifest. */
+    private static List<Entry> baseEntries() {
         return List.of(
                 new Entry(new EntryId(LARGE, 3), 1_795_000_000_000L, new Payload.NoOp()),
                 new Entry(new EntryId(LARGE + 1, 3), -1, new Payload.OpenSession(LIFE, "n2")),
@@ -112,7 +141,9 @@ public final class WireSamples {
         bodies.put("HeartbeatReply dozing", new ElectionRpc.HeartbeatReply(4, 1000, last, 17, true, 0, true));
         bodies.put("HeartbeatReply ill", new ElectionRpc.HeartbeatReply(4, 1000, last, 0, false, 0));
         bodies.put("CampaignNow", new ElectionRpc.CampaignNow(4, 1000));
-        bodies.put("AppendEntries of every payload", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
+        bodies.put("AppendEntries of every payload", new LogRpc.AppendEntries(3, 9, last, baseEntries(), 15));
+        bodies.put("AppendEntries of level 3", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
+        bodies.put("Outcomes of level 3", new ClientRpc.Outcomes(LIFE, 7, extendedOutcomes()));
         bodies.put("AppendEntries of one message", new LogRpc.AppendEntries(3, 9, last, together(), 15));
         bodies.put("AppendEntries as a probe", new LogRpc.AppendEntries(3, 1, EntryId.NONE, List.of(), 0));
         bodies.put("Matched", new LogRpc.Matched(3, 9, 17));
@@ -245,7 +276,8 @@ public final class WireSamples {
         records.put("BallotCast for a candidate", new StoreRecord.BallotCast(cast));
         records.put("BallotCast without a vote", new StoreRecord.BallotCast(new Ballot(5, null)));
         records.put("EntriesAppended of one message", new StoreRecord.EntriesAppended(together()));
-        records.put("EntriesAppended of every payload", new StoreRecord.EntriesAppended(entries()));
+        records.put("EntriesAppended of every payload", new StoreRecord.EntriesAppended(baseEntries()));
+        records.put("EntriesAppended of level 3", new StoreRecord.EntriesAppended(entries()));
         records.put(
                 "PrefixDropped",
                 new StoreRecord.PrefixDropped(

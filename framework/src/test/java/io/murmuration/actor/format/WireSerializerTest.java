@@ -179,7 +179,7 @@ class WireSerializerTest {
     @Test
     void anUnknownKindOfPayloadReplyOrRefusalIsRefused() {
         byte[] entry = serializer.toBinary(append(List.of(new Entry(new EntryId(1, 1), 0, new Payload.NoOp()))));
-        entry[entry.length - 2] = 9;
+        entry[entry.length - 2] = 99;
         Wire forgotten = new Wire(
                 null, WireSamples.N1, new ClientRpc.Answer(WireSamples.LIFE, 1, 1, new ClientRpc.Reply.Forgotten()));
         byte[] reply = serializer.toBinary(forgotten);
@@ -187,7 +187,7 @@ class WireSerializerTest {
         byte[] refusal = serializer.toBinary(WireSamples.wires().get("ReadRefused without a hint"));
         refusal[refusal.length - 2] = 9;
 
-        assertThatThrownBy(() -> serializer.fromBinary(entry, "ae")).hasMessageContaining("Payload kind 9");
+        assertThatThrownBy(() -> serializer.fromBinary(entry, "ae")).hasMessageContaining("Payload kind 99");
         assertThatThrownBy(() -> serializer.fromBinary(reply, "cr")).hasMessageContaining("Reply kind 9");
         assertThatThrownBy(() -> serializer.fromBinary(refusal, "rx")).hasMessageContaining("Refusal kind 9");
     }

@@ -46,7 +46,8 @@ final class UpgradeMutants {
                                 "an activated group admits older builds")
                         .patch(
                                 "core/model/Members.java",
-                                "new Members(voting, leaving, learning, orders, featureLevel, deleted, predecessors)",
+                                "new Members(voting, leaving, learning, orders, featureLevel, deleted, predecessors,"
+                                        + " machineVersion)",
                                 "new Members(voting, leaving, learning, orders)")
                         .inWorldsWith(UPGRADES)
                         .caughtBy("FEATURE_LEVEL"));

@@ -1,0 +1,311 @@
+package io.murmuration.core.apply;
+
+import static io.murmuration.core.apply.Scripted.mail;
+import static io.murmuration.core.apply.Scripted.timer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
+import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import io.murmuration.machine.StateMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the leader's Machine asks for: ticks, deliveries and the results of dry runs. */
+class LeaderTasksTest {
+    private static final long MS = 1_000_000;
+    private static final Payload TICK = new Payload.Tick();
+
+    private final List<Payload> appended = new ArrayList<>();
+    private final List<LeaderPort.Attempt> started = new ArrayList<>();
+    private final List<LeaderPort.Attempt> abandoned = new ArrayList<>();
+    private final List<Supplier<DryRunCopy>> jobs = new ArrayList<>();
+    private final List<DryRun.Result> results = new ArrayList<>();
+    private Scripted group;
+    private LeaderTasks tasks;
+
+    private final class Recorder implements LeaderPort {
+        @Override
+        public void followLeadership() {}
+
+        @Override
+        public void append(long term, List<Payload> payloads) {
+            appended.addAll(payloads);
+        }
+
+        @Override
+        public void deliver(Attempt attempt) {
+            started.add(attempt);
+        }
+
+        @Override
+        public void abandon(Attempt attempt) {
+            abandoned.add(attempt);
+        }
+
+        @Override
+        public void copy(Supplier<DryRunCopy> job) {
+            jobs.add(job);
+        }
+
+        @Override
+        public void dryRunEnded(DryRun.Result result) {
+            results.add(result);
+        }
+
+        @Override
+        public void report(String sentence, Throwable cause) {}
+    }
+
+    @BeforeEach
+    void leadWithDefaults() {
+        lead(new Scripted());
+    }
+
+    private void lead(Scripted scripted) {
+        group = scripted;
+        tasks = new LeaderTasks(group.machine, new DeliveryLimits(1_000 * MS, 100 * MS, 400 * MS, 4), new Recorder());
+        tasks.leads(1);
+    }
+
+    private long now() {
+        return (group.millis - Scripted.START) * MS;
+    }
+
+    private void after(long millis) {
+        group.millis += millis;
+        tasks.step(now(), group.millis);
+    }
+
+    private void commit() {
+        Payload[] payloads = appended.toArray(Payload[]::new);
+        appended.clear();
+        group.apply(payloads);
+        after(0);
+    }
+
+    private LeaderPort.Attempt last() {
+        return started.get(started.size() - 1);
+    }
+
+    private List<String> texts() {
+        return started.stream()
+                .map(each -> ((Scripted.Mail) Till.CODEC.decode(each.effect().value())).text())
+                .toList();
+    }
+
+    private DryRun.Result dryRun(Payload... payloads) {
+        tasks.dryRun(new DryRun(1, group.next(payloads), false));
+        after(0);
+        assertThat(group.machine.isPaused()).isTrue();
+        tasks.copied(jobs.remove(0).get());
+        after(0);
+        return results.remove(0);
+    }
+
+    @Test
+    void anIdleGroupTicksOnlyWhileATimerIsPending() {
+        after(60_000);
+        assertThat(tasks.wakeAt()).isEqualTo(Deadline.NEVER);
+        group.apply(group.proposed("set", timer("t", 62_000, "fired")));
+        long scheduledAt = group.millis;
+        after(0);
+
+        while (tasks.wakeAt() != Deadline.NEVER) {
+            assertThat(tasks.wakeAt() - now()).isBetween(MS, 5_000 * MS);
+            after((tasks.wakeAt() - now()) / MS);
+            assertThat(appended).containsExactly(TICK);
+            commit();
+        }
+
+        assertThat(group.machine.state()).containsExactly("set", "fired");
+        assertThat(group.millis - scheduledAt).isEqualTo(62_000);
+    }
+
+    @Test
+    void requestsOneTickForEachDueTimerAndRepeatsOnlyRefusedOnes() {
+        group.apply(group.proposed("set", timer("a", 1, "a"), timer("b", 1, "b"), timer("c", 9_000, "c")));
+        after(1);
+        after(2_000);
+        assertThat(appended).containsExactly(TICK, TICK);
+
+        appended.clear();
+        tasks.refused(1, List.of(TICK), "the log is full", now());
+        after(999);
+        assertThat(appended).isEmpty();
+        after(1);
+
+        assertThat(appended).containsExactly(TICK);
+    }
+
+    @Test
+    void ticksAtOnceWhenTheClockIsSetBackFar() {
+        group.apply(group.proposed("set", timer("t", 1_000, "fired")));
+        group.millis -= 60_000;
+        after(0);
+        commit();
+
+        after(1_000);
+        commit();
+
+        assertThat(group.machine.state()).containsExactly("set", "fired");
+    }
+
+    @Test
+    void doesNothingUntilItsOwnTermIsAppliedOrAfterLeadershipEnds() {
+        group.apply(group.proposed("set", timer("t", 0, "fired"), mail("k", "one")));
+        tasks.leads(2);
+        after(1);
+        assertThat(appended).isEmpty();
+        assertThat(started).isEmpty();
+
+        group.term = 2;
+        group.apply(new Payload.NoOp());
+        after(0);
+        tasks.leads(0);
+        tasks.delivered(last().id(), null);
+        after(60_000);
+
+        assertThat(appended).containsExactly(TICK);
+        assertThat(abandoned).hasSize(1).isEqualTo(started);
+    }
+
+    @Test
+    void theNextEffectOfAKeyWaitsUntilTheCompletionIsApplied() {
+        group.apply(group.proposed("send", mail("k", "one"), mail("k", "two")));
+        after(0);
+        tasks.delivered(last().id(), null);
+        after(5_000);
+        assertThat(texts()).containsExactly("one");
+
+        commit();
+
+        assertThat(texts()).containsExactly("one", "two");
+    }
+
+    @Test
+    void aFailingEffectBacksOffAndDoesNotBlockOtherKeys() {
+        group.apply(group.proposed("send", mail("bad", "bad"), mail("bad", "behind")));
+        after(0);
+        List<Long> pauses = new ArrayList<>();
+        for (int failure = 0; failure < 70; failure++) {
+            tasks.notDelivered(last().id(), "refused", null, now());
+            pauses.add((tasks.wakeAt() - now() + MS - 1) / MS);
+            after(pauses.get(failure));
+        }
+        group.apply(group.proposed("other", mail("good", "good")));
+        after(0);
+
+        assertThat(pauses.get(0)).isEqualTo(100);
+        assertThat(pauses.get(1)).isBetween(150L, 200L);
+        assertThat(pauses.subList(2, 70)).allMatch(pause -> pause >= 300 && pause <= 400);
+        assertThat(texts()).endsWith("bad", "good").doesNotContain("behind");
+        assertThat(tasks.view(group.millis).delivering().longest())
+                .extracting(ManagedView.Failing::key, ManagedView.Failing::attempts, ManagedView.Failing::error)
+                .containsExactly("bad", 71, "refused");
+    }
+
+    @Test
+    void effectsThatHangTimeOutAndLeaveRoomForNewOnes() {
+        group.apply(
+                group.proposed("send", mail("a", "a"), mail("b", "b"), mail("c", "c"), mail("d", "d"), mail("e", "e")));
+        after(0);
+        assertThat(started).hasSize(4);
+
+        after(1_000);
+        tasks.delivered(started.get(0).id(), null);
+        after(100);
+        group.apply(group.proposed("more", mail("f", "f")));
+        after(0);
+
+        assertThat(abandoned).isEqualTo(started.subList(0, 4));
+        assertThat(appended).as("the late success of an abandoned attempt").isEmpty();
+        assertThat(started.subList(4, started.size()))
+                .extracting(LeaderPort.Attempt::number)
+                .containsExactly(1, 2, 2, 1);
+    }
+
+    @Test
+    void logsItsRetentionOnce() {
+        lead(new Scripted(builder -> builder.retainingKeys(Duration.ofSeconds(5), 4_096)));
+
+        after(0);
+        after(0);
+
+        assertThat(appended).containsExactly(new Payload.RetentionSet(new ManagedState.Retention(5_000, 4_096)));
+    }
+
+    @Test
+    void aDryRunAbortsOnlyTheCommandsThatThrowAndChangesNothing() {
+        lead(new Scripted(StateMachine.Builder::rejectingOnException));
+        group.throwing.add("bad");
+
+        DryRun.Result result = dryRun(
+                group.proposed("good", timer("t", 0, "bad")),
+                group.proposed("bad"),
+                TICK,
+                TICK,
+                group.proposed("good"));
+
+        assertThat(result.count()).isEqualTo(5);
+        assertThat(result.aborted()).containsOnlyKeys(3L, 4L);
+        assertThat(result.aborted().get(3L).why()).contains("Step", "IllegalStateException: planted");
+        assertThat(group.machine.state()).isEmpty();
+        assertThat(group.machine.managed().isEmpty()).isTrue();
+        assertThat(group.machine.isPaused()).isFalse();
+    }
+
+    @Test
+    void withoutThePolicyACommandThatThrowsIsLoggedAsItIs() {
+        group.throwing.add("bad");
+
+        DryRun.Result result = dryRun(group.proposed("bad"), group.proposed("good"));
+
+        assertThat(result.count()).isEqualTo(1);
+        assertThat(result.aborted()).isEmpty();
+    }
+
+    @Test
+    void anUndecodableCommandIsNotRejected() {
+        lead(new Scripted(StateMachine.Builder::rejectingOnException));
+
+        assertThat(dryRun(new Payload.Proposed(1, 1, 1, new Encoded(1, "broken", new byte[1])))
+                        .aborted())
+                .isEmpty();
+    }
+
+    @Test
+    void aFullKeyRefusesOnlyItsOwnCommandsAndAFullBacklogAllThatEmit() {
+        lead(new Scripted(builder -> builder.limitingEffects(20, 1 << 20)));
+        List<Payload> payloads = new ArrayList<>();
+        for (int each = 0; each < 22; each++) {
+            payloads.add(group.proposed("send" + each, mail(each < 3 ? "same" : "k" + each, "text")));
+        }
+        payloads.add(group.proposed("silent"));
+
+        DryRun.Result result = dryRun(payloads.toArray(Payload[]::new));
+
+        assertThat(result.aborted()).containsOnlyKeys(4L, 23L);
+        assertThat(result.aborted().values()).allMatch(each -> each.cause() == Cause.BACKLOG_FULL);
+    }
+
+    @Test
+    void aNewCopyWaitsUntilTheWholeLogIsApplied() {
+        Payload earlier = group.proposed("earlier");
+        tasks.dryRun(new DryRun(1, group.next(earlier, group.proposed("next")).subList(1, 2), false));
+        after(0);
+        assertThat(jobs).isEmpty();
+
+        group.apply(earlier);
+        after(0);
+
+        assertThat(jobs).hasSize(1);
+    }
+}

@@ -1,0 +1,134 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Payload;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import java.io.Serializable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** A Machine at feature level 3 whose commands perform the actions that a test has registered for their name. */
+final class Scripted {
+    static final UUID GROUP = new UUID(5, 6);
+    static final Members MEMBERS = Till.MEMBERS.withFeatureLevel(FeatureLevel.MANAGED_STATE);
+    static final long START = 1_000_000;
+
+    /** Appends its name to the state, and replies with the new length. Throws if its name is in {@link #throwing}. */
+    record Step(String name) implements Command<Integer>, Serializable {}
+
+    record Mail(String text) implements Serializable {}
+
+    final Map<String, List<Action>> script = new HashMap<>();
+    final Set<String> throwing = new HashSet<>();
+    final List<Entry> log = new ArrayList<>();
+    final Blueprint<List<String>> blueprint;
+    Machine<List<String>> machine;
+    long millis = START;
+    long term = 1;
+    private long serial;
+
+    Scripted() {
+        this(builder -> builder);
+    }
+
+    Scripted(UnaryOperator<StateMachine.Builder<List<String>>> options) {
+        StateMachine<List<String>> folds = options.apply(StateMachine.startingFrom(List.<String>of()))
+                .emitting(Mail.class)
+                .on(Step.class, (state, step, meta) -> {
+                    if (throwing.contains(step.name())) {
+                        throw new IllegalStateException("planted");
+                    }
+                    List<String> next = Stream.concat(state.stream(), Stream.of(step.name()))
+                            .toList();
+                    return Applied.of(next, next.size()).withActions(script.getOrDefault(step.name(), List.of()));
+                })
+                .covering(Step.class);
+        blueprint = new Blueprint<>("g", Till.SELF, folds, Till.CODEC, MachineSettings.DEFAULT.withWatchBytes(1 << 20))
+                .withId(GROUP);
+        machine = new Machine<>(blueprint, MEMBERS);
+        apply(Till.open(Till.LIFE, "n1"));
+    }
+
+    static Action timer(String key, long delayMillis, String name) {
+        return new Action.Schedule(key, Duration.ofMillis(delayMillis), new Step(name));
+    }
+
+    static Action mail(String key, String text) {
+        return new Action.Emit(key, new Mail(text));
+    }
+
+    Payload.Proposed proposed(String name, Action... actions) {
+        if (actions.length > 0) {
+            script.put(name, List.of(actions));
+        }
+        serial++;
+        return Till.proposed(1, serial, serial, new Step(name));
+    }
+
+    Payload.Proposed keyed(String key, String name, Action... actions) {
+        Payload.Proposed plain = proposed(name, actions);
+        Encoded keyed = new KeyedCommand(key, Till.CODEC.fingerprint(new Step(name), plain.command()), plain.command())
+                .wrapped();
+        return new Payload.Proposed(1, plain.serial(), plain.lowest(), keyed);
+    }
+
+    /** The entries that would follow the log. */
+    List<Entry> next(Payload... payloads) {
+        List<Entry> entries = new ArrayList<>();
+        for (Payload payload : payloads) {
+            entries.add(new Entry(new EntryId(log.size() + entries.size() + 1, term), millis, payload));
+        }
+        return entries;
+    }
+
+    List<Effect> apply(Payload... payloads) {
+        List<Entry> entries = next(payloads);
+        log.addAll(entries);
+        return Till.drained(machine, machine.committed(entries, true));
+    }
+
+    Reply reply(Payload payload) {
+        return Till.outcomes(apply(payload)).get(0).reply();
+    }
+
+    void tickAfter(long delayMillis) {
+        millis += delayMillis;
+        apply(new Payload.Tick());
+    }
+
+    Image<List<String>> image() {
+        return machine.appliedState().image();
+    }
+
+    /** Continues from a snapshot. */
+    void restart() {
+        machine = Machine.restored(blueprint, Image.of(image().encoded(GROUP, Till.CODEC, 1 << 20), Till.CODEC));
+    }
+
+    ManagedState.Effect effect(int position) {
+        return machine.managed().effects().get(position);
+    }
+
+    Payload.EffectCompleted completion(int position, String result) {
+        ManagedState.Effect effect = effect(position);
+        return new Payload.EffectCompleted(effect.key(), effect.id(), Till.encoded(new Step(result)));
+    }
+}

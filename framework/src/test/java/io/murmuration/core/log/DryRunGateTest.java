@@ -1,0 +1,134 @@
+package io.murmuration.core.log;
+
+import static io.murmuration.core.log.Logs.members;
+import static io.murmuration.core.log.Logs.one;
+import static io.murmuration.core.log.Logs.peer;
+import static io.murmuration.core.log.Logs.propose;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.model.Ballot;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Order;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Recovered;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The leader appends a batch only as the Machine's dry run has decided. */
+class DryRunGateTest {
+    private static final Moment AT = new Moment(0, 1_000);
+    private static final Reply.Aborted THREW = new Reply.Aborted(Reply.Aborted.Cause.FOLD_THREW, "threw");
+
+    private final ReplicatedLog log = leader();
+
+    private static ReplicatedLog leader() {
+        Members members = members("f", "l", "x").withFeatureLevel(FeatureLevel.MANAGED_STATE);
+        Capabilities capabilities = new Capabilities(
+                FeatureLevel.MANAGED_STATE,
+                Set.of(),
+                command -> FeatureLevel.BASE,
+                command -> Set.of(),
+                Map.of(),
+                true);
+        ReplicatedLog log = new ReplicatedLog(
+                peer("l"),
+                new LogSettings(
+                        Logs.T, 64 << 20, 0, false, command -> command.bytes().length != 13, Set.of(), capabilities),
+                new Recovered(peer("l").incarnation(), Logs.LIFE, Ballot.NONE, EntryId.NONE, members, List.of()));
+        log.machineReady(0);
+        log.fence(1, 1, 0);
+        log.lead(1, AT);
+        log.written(1, 0);
+        log.receive(peer("f"), new LogRpc.Matched(1, 1, 1), 0);
+        return log;
+    }
+
+    private DryRun proposed(long... serials) {
+        log.propose(Logs.GATEWAY, propose(1, 8, serials), AT);
+        return one(log.flush(0), Effect.RunDry.class).request();
+    }
+
+    @Test
+    void appendsTheFoldedEntriesWithTheAbortedOnesReplaced() {
+        DryRun request = proposed(1, 2, 3);
+        assertThat(log.last().index()).isEqualTo(1);
+        assertThat(request.continues()).isFalse();
+
+        List<Effect> effects = log.dryRunEnded(request.result(2, Map.of(3L, THREW)), 0);
+        log.dryRunEnded(request.result(2, Map.of()), 0);
+
+        assertThat(log.last().index()).isEqualTo(3);
+        assertThat(log.entry(2)).isEqualTo(request.entries().get(0));
+        assertThat(log.entry(3).payload())
+                .isEqualTo(new Payload.Aborted(request.entries().get(1).payload(), THREW));
+        DryRun rest = one(effects, Effect.RunDry.class).request();
+        assertThat(rest.entries()).isEqualTo(request.entries().subList(2, 3));
+        assertThat(rest.continues()).isTrue();
+    }
+
+    @Test
+    void aConfigurationEntryInvalidatesTheDryRun() {
+        DryRun request = proposed(1);
+
+        Logs.ordered(log, 1, new Order.RemoveMembers(List.of("x")), AT);
+        assertThat(log.entry(2).payload()).isInstanceOf(Payload.MembersSet.class);
+        log.dryRunEnded(request.result(1, Map.of()), 0);
+
+        assertThat(log.last().index()).isEqualTo(2);
+        DryRun again = one(log.flush(0), Effect.RunDry.class).request();
+        assertThat(again.previous()).isEqualTo(2);
+        assertThat(again.continues()).isFalse();
+    }
+
+    @Test
+    void commandsOfADryRunStayQueuedEvenIfTheirCallerGivesUp() {
+        DryRun request = proposed(1);
+
+        log.propose(
+                Logs.GATEWAY,
+                new ClientRpc.Propose(Logs.LIFE, 2, 1, 2, List.of(new ClientRpc.Proposal(2, Logs.command(8)))),
+                AT);
+        log.dryRunEnded(request.result(1, Map.of()), 0);
+
+        assertThat(log.entry(2)).isEqualTo(request.entries().get(0));
+    }
+
+    @Test
+    void theEndOfLeadershipRefusesTheCommandsAndIsReportedToTheMachine() {
+        assertThat(log.followLeadership()).containsExactly(new Effect.Leads(1));
+        DryRun request = proposed(1);
+        log.proposeOwn(1, List.of(new Payload.Tick()), AT);
+
+        List<Effect> effects = log.resign(1);
+        log.dryRunEnded(request.result(1, Map.of()), 0);
+
+        assertThat(effects).contains(new Effect.Leads(0));
+        assertThat(one(effects, Effect.Answer.class).message())
+                .isInstanceOfSatisfying(
+                        ClientRpc.Refused.class,
+                        refused -> assertThat(refused.surely()).isTrue());
+        assertThat(log.last().index()).isEqualTo(1);
+    }
+
+    @Test
+    void returnsAResultThatCannotBeDecodedAndIgnoresAnotherTerm() {
+        Payload unknown = new Payload.EffectCompleted("k", Logs.LIFE, Logs.command(13));
+
+        assertThat(log.proposeOwn(2, List.of(new Payload.Tick()), AT)).isEmpty();
+        List<Effect> effects = log.proposeOwn(1, List.of(unknown, new Payload.Tick()), AT);
+
+        assertThat(one(effects, Effect.NotAppended.class).payloads()).containsExactly(unknown);
+        assertThat(one(log.flush(0), Effect.RunDry.class).request().entries())
+                .extracting(Entry::payload)
+                .containsExactly(new Payload.Tick());
+    }
+}
