@@ -1,0 +1,146 @@
+package io.murmuration.actor.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.Explanation;
+import io.murmuration.Finding;
+import io.murmuration.Finding.Kind;
+import io.murmuration.actor.StatusPart;
+import io.murmuration.core.apply.ManagedView;
+import io.murmuration.core.client.ClientView;
+import io.murmuration.core.log.LogView;
+import io.murmuration.core.model.FeatureLevel;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** The thresholds of the findings about timers and effects. */
+final class ManagedExplainerTest {
+    private static final long LONG = ManagedExplainer.PATIENCE_TIMEOUTS * Situation.T.toMillis();
+    private static final long HOUR = 3_600_000;
+
+    private Situation situation = Situation.leading();
+    private int level = FeatureLevel.MANAGED_STATE;
+    private long term = 1;
+    private long termMillis = HOUR;
+    private long overdueMillis;
+    private long stuckMillis;
+    private long copyingMillis = -1;
+    private long queuedBytes;
+    private String full;
+    private ManagedView.Failing failing;
+
+    /** The Machine has two timers, and three effects of which the oldest was emitted an hour ago. */
+    private Explanation explained() {
+        ManagedView.Delivering delivering = new ManagedView.Delivering(1, 9, 7, failing == null ? 0 : 1, failing);
+        ManagedView.Waits waits = new ManagedView.Waits(term, termMillis, stuckMillis, copyingMillis, full);
+        ManagedView view = new ManagedView(
+                0, 0, level, 2, overdueMillis, 0, 3, 900, HOUR, delivering, 0, 0, 0, 0, true, true, waits);
+        LogView log = situation.replies().log();
+        LogView changed = new LogView(
+                log.last(),
+                log.durable(),
+                log.commit(),
+                log.snapshot(),
+                new LogView.Room(0, queuedBytes, 1 << 20, false),
+                0,
+                log.members().withFeatureLevel(level),
+                null,
+                null,
+                log.leading());
+        return Explainer.explain(situation
+                .replies()
+                .with(new StatusPart.OfLog(changed, List.of()))
+                .with(new StatusPart.OfMachine(log.commit(), 0, true, copyingMillis >= 0, view)));
+    }
+
+    private String only(Kind kind) {
+        assertThat(explained().findings()).extracting(Finding::kind).containsExactly(kind);
+        return explained().words();
+    }
+
+    @Test
+    void acceptsAnOldBacklogThatMovesAndBriefDelays() {
+        overdueMillis = LONG - 1;
+        stuckMillis = LONG - 1;
+        copyingMillis = Situation.T.toMillis() - 1;
+
+        assertThat(explained().findings()).isEmpty();
+    }
+
+    @Test
+    void givesANewLeaderTimeToCatchUp() {
+        overdueMillis = HOUR;
+        stuckMillis = HOUR;
+        termMillis = LONG - 1;
+        assertThat(explained().findings()).isEmpty();
+
+        term = 0;
+        termMillis = HOUR;
+        assertThat(explained().findings()).isEmpty();
+    }
+
+    @Test
+    void namesAFailingEffectOnOneBoundedLine() {
+        UUID id = new UUID(1, 2);
+        failing = new ManagedView.Failing("a\n\"%s", "x.Mail", id, 7, "refused\r\n" + "x".repeat(4_000));
+        stuckMillis = HOUR;
+
+        assertThat(only(Kind.EFFECT_FAILING))
+                .contains(
+                        "key \"a\\u000a\\\"%s\", type x.Mail, id " + id + ", attempts 7): refused",
+                        "Repair its receiver")
+                .doesNotContain("\n", "\r")
+                .hasSizeLessThan(1_000);
+        assertThat(explained().well()).isFalse();
+        assertThat(explained().replicatesWell()).isTrue();
+    }
+
+    @Test
+    void reportsOverdueTimersOnlyByTheLeadersClock() {
+        overdueMillis = LONG;
+        assertThat(only(Kind.TIMERS_OVERDUE)).contains("overdue by 5.0 s (2 pending)");
+
+        situation = Situation.following();
+        assertThat(explained().findings()).isEmpty();
+    }
+
+    @Test
+    void pointsFromAFollowerToTheLeader() {
+        stuckMillis = LONG;
+        assertThat(only(Kind.EFFECTS_DELAYED)).contains("None is failing");
+
+        situation = Situation.following();
+        assertThat(only(Kind.EFFECTS_DELAYED)).contains("the oldest for 3600.0 s", "on the leader, n2");
+        stuckMillis = 0;
+        full = "3 effects with the key \"a\nb\" await delivery.";
+        assertThat(only(Kind.BACKLOG_FULL)).contains("a\\u000ab", "on the leader, n2");
+    }
+
+    @Test
+    void blamesOnlyTheFeatureLevelWhileItIsTooLow() {
+        level = FeatureLevel.LINEAGE;
+        termMillis = 0;
+        assertThat(explained().findings()).isEmpty();
+
+        termMillis = HOUR;
+        overdueMillis = HOUR;
+        stuckMillis = HOUR;
+        assertThat(only(Kind.UPGRADE_PENDING))
+                .contains("timers do not fire", "effects are not delivered", "rejectingOnException()")
+                .contains("murmuration.feature-level-max on this node, n1");
+    }
+
+    @Test
+    void tellsACopyAndADryRunFromASnapshot() {
+        copyingMillis = 2_000;
+        queuedBytes = 300;
+        assertThat(only(Kind.NOT_ANSWERED))
+                .contains("copying its state for 2.0 s", "300 bytes")
+                .doesNotContain("snapshot");
+
+        copyingMillis = -1;
+        situation.gateway = new ClientView(1, 300, 1 << 20, 2_000_000_000, "n1", null, "n1", null);
+        assertThat(only(Kind.NOT_ANSWERED)).contains("in a dry run").doesNotContain("has not responded");
+    }
+}
