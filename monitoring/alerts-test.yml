@@ -319,3 +319,99 @@ tests:
             exp_annotations:
               summary: "Less than 10% of the data volume of n1 is free."
               description: "The node exits when the disk is full. Free space or enlarge the volume."
+
+  - interval: 1m
+    input_series:
+      - series: 'murmuration_replicas_with_finding{kind="effect_failing",job="murmuration",instance="n1"}'
+        values: 2x60
+      - series: 'murmuration_replicas_with_finding{kind="effect_failing",job="murmuration",instance="n2"}'
+        values: 0x60
+    alert_rule_test:
+      - {alertname: MurmurationEffectFailing, eval_time: 9m, exp_alerts: []}
+      - alertname: MurmurationEffectFailing
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: effect_failing}
+            exp_annotations:
+              summary: "2 groups on n1 have an effect that keeps failing."
+              description: "Run murmuration explain on this node for the key and the error."
+
+  - interval: 1m
+    input_series:
+      - series: 'murmuration_max_effect_age_seconds{job="murmuration",instance="n1"}'
+        values: 1000x60
+      - series: 'murmuration_max_effect_age_seconds{job="murmuration",instance="n2"}'
+        values: 30x60
+    alert_rule_test:
+      - {alertname: MurmurationEffectsDelayed, eval_time: 4m, exp_alerts: []}
+      - alertname: MurmurationEffectsDelayed
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, severity: warning}
+            exp_annotations:
+              summary: "An effect on n1 has awaited delivery for more than 15 minutes."
+              description: "Run murmuration explain on the leader, and check that its handlers keep up."
+
+  - interval: 1m
+    input_series:
+      - series: 'murmuration_replicas_with_finding{kind="backlog_full",job="murmuration",instance="n1"}'
+        values: 2x60
+      - series: 'murmuration_replicas_with_finding{kind="backlog_full",job="murmuration",instance="n2"}'
+        values: 0x60
+    alert_rule_test:
+      - {alertname: MurmurationEffectBacklogFull, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationEffectBacklogFull
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, severity: critical, kind: backlog_full}
+            exp_annotations:
+              summary: "2 groups on n1 refuse commands that emit effects."
+              description: "Run murmuration explain on the leader."
+
+  - interval: 1m
+    input_series:
+      - series: 'murmuration_replicas_with_finding{kind="timers_overdue",job="murmuration",instance="n1"}'
+        values: 2x60
+      - series: 'murmuration_replicas_with_finding{kind="timers_overdue",job="murmuration",instance="n2"}'
+        values: 0x60
+    alert_rule_test:
+      - {alertname: MurmurationTimersOverdue, eval_time: 4m, exp_alerts: []}
+      - alertname: MurmurationTimersOverdue
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: timers_overdue}
+            exp_annotations:
+              summary: "Timers fire late in 2 groups on n1."
+              description: "Run murmuration explain on this node."
+
+  - interval: 1m
+    input_series:
+      - series: 'murmuration_replicas_with_finding{kind="upgrade_pending",job="murmuration",instance="n1"}'
+        values: 2x60
+      - series: 'murmuration_replicas_with_finding{kind="upgrade_pending",job="murmuration",instance="n2"}'
+        values: 0x60
+    alert_rule_test:
+      - {alertname: MurmurationUpgradePending, eval_time: 29m, exp_alerts: []}
+      - alertname: MurmurationUpgradePending
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: upgrade_pending}
+            exp_annotations:
+              summary: "2 groups on n1 wait for a member to be upgraded."
+              description: "Run murmuration explain on the leader."
+
+  - interval: 1m
+    input_series:
+      - series: 'murmuration_fold_exceptions_total{job="murmuration",instance="n1"}'
+        values: 0 1x60
+      - series: 'murmuration_fold_exceptions_total{job="murmuration",instance="n2"}'
+        values: 3x60
+    alert_rule_test:
+      - {alertname: MurmurationFoldThrew, eval_time: 15m, exp_alerts: []}
+      - alertname: MurmurationFoldThrew
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, severity: warning}
+            exp_annotations:
+              summary: "A fold on n1 has thrown an exception."
+              description: "The command was rejected. The node's log has the stack trace."

@@ -151,3 +151,50 @@ groups:
         annotations:
           summary: "Less than 10% of the data volume of {{ $labels.instance }} is free."
           description: "The node exits when the disk is full. Free space or enlarge the volume."
+
+      - alert: MurmurationEffectFailing
+        expr: murmuration_replicas_with_finding{kind="effect_failing"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} groups on {{ $labels.instance }} have an effect that keeps failing."
+          description: "Run murmuration explain on this node for the key and the error."
+
+      - alert: MurmurationEffectsDelayed
+        expr: murmuration_max_effect_age_seconds > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "An effect on {{ $labels.instance }} has awaited delivery for more than 15 minutes."
+          description: "Run murmuration explain on the leader, and check that its handlers keep up."
+
+      - alert: MurmurationEffectBacklogFull
+        expr: murmuration_replicas_with_finding{kind="backlog_full"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} groups on {{ $labels.instance }} refuse commands that emit effects."
+          description: "Run murmuration explain on the leader."
+
+      - alert: MurmurationTimersOverdue
+        expr: murmuration_replicas_with_finding{kind="timers_overdue"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Timers fire late in {{ $value }} groups on {{ $labels.instance }}."
+          description: "Run murmuration explain on this node."
+
+      - alert: MurmurationUpgradePending
+        expr: murmuration_replicas_with_finding{kind="upgrade_pending"} > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} groups on {{ $labels.instance }} wait for a member to be upgraded."
+          description: "Run murmuration explain on the leader."
+
+      - alert: MurmurationFoldThrew
+        expr: increase(murmuration_fold_exceptions_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A fold on {{ $labels.instance }} has thrown an exception."
+          description: "The command was rejected. The node's log has the stack trace."

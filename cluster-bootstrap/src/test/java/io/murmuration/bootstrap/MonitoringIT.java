@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.Group;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.tls.TestAuthority;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -169,19 +173,35 @@ final class MonitoringIT {
             assertThat(scrape.select("snapshot_age_seconds")).isNotEmpty();
             assertThat(scrape.select("follower_lag_entries")).isNotEmpty();
             assertThat(scrape.select("findings")).isNotEmpty();
+            assertThat(scrape.select("idempotency_keys")).isNotEmpty();
         });
     }
 
     /** Returns n1's replica, which leads and has a snapshot. A second group lacks a member, and so has a finding. */
     private Replica<Long> startTwoMembers(IntFunction<List<String>> options) {
         Murmuration n1 = nodes.start(1, "n1,n2", options.apply(1).toArray(String[]::new));
-        nodes.start(2, "n1,n2", options.apply(2).toArray(String[]::new)).start(nodes.group("a"));
+        Murmuration n2 = nodes.start(2, "n1,n2", options.apply(2).toArray(String[]::new));
+        n2.start(nodes.group("a"));
+        n2.start(withEveryFeature());
+        result(n1.start(withEveryFeature()).ask("key", new MetricsNodes.Add(1), LONG));
         n1.start(nodes.group("incomplete"));
         Replica<Long> replica = n1.start(nodes.group("a"));
         MetricsNodes.add(replica);
         result(replica.transferLeadership("n1", LONG));
         replica.requestSnapshot();
         return replica;
+    }
+
+    private static Group<Long> withEveryFeature() {
+        StateMachine<Long> machine = StateMachine.startingFrom(0L)
+                .on(
+                        MetricsNodes.Add.class,
+                        (sum, add, meta) -> Applied.of(sum, sum).schedule("timer", Duration.ofDays(1), add))
+                .emitting(MetricsNodes.Add.class)
+                .version(1)
+                .covering(MetricsNodes.Add.class);
+        return Group.of("features", machine)
+                .handling(MetricsNodes.Add.class, (effect, delivery) -> CompletableFuture.completedFuture(null));
     }
 
     private void startPrometheus(String sample) throws IOException {
