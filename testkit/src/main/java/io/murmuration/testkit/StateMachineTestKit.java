@@ -4,16 +4,17 @@ import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +28,23 @@ import org.jspecify.annotations.Nullable;
  *     .thenState(ledger -> ledger.balanceOf("bob") == 7);
  * }</pre>
  *
+ * <p>Timers, effects, idempotency keys and machine versions follow the rules of a real group, because the kit applies
+ * its entries with the production code. Timers fire only when the test lets time pass, and effects stay pending until
+ * the test delivers them.
+ *
+ * <pre>{@code
+ * kit.when(new Reserve("o1", "bolt", 3))
+ *     .thenTimer("o1", Duration.ofMinutes(15), new Expire("o1"))
+ *     .and()
+ *     .whenTimePasses(Duration.ofMinutes(15))
+ *     .thenFired(new Expire("o1"))
+ *     .thenEmitted(new Expired("o1"));
+ * }</pre>
+ *
  * <p>At each step the kit replays all commands from the initial state twice, and once more with every hash collection
- * in the state and the command iterating in a different order. The replies, rejections and states must be equal each
- * time, and no state may change after a fold has returned it. Each command, reply and state must survive encoding and
- * decoding with the {@link ProductionCodec}. A failed check throws an {@link AssertionError}.
+ * in the state and the command iterating in a different order. The replies, rejections, states, timers and effects must
+ * be equal each time, and no state may change after a fold has returned it. Each of these values and each command must
+ * survive encoding and decoding with the {@link ProductionCodec}. A failed check throws an {@link AssertionError}.
  *
  * <p>The kit cannot detect:
  *
@@ -53,33 +67,62 @@ public final class StateMachineTestKit<S> {
 
     private final StateMachine<S> machine;
     private final Supplier<@Nullable Codec> codec;
-    private final List<StateMachineTestKitHistory.Step> steps;
+    private final List<KitInput> inputs;
     private final LogTime time;
-    private final long next;
+    /** Null until the initial machine version is activated, which must wait for the choice of a codec. */
+    private final KitRun.@Nullable End<S> end;
 
     private StateMachineTestKit(
             StateMachine<S> machine,
             Supplier<@Nullable Codec> codec,
-            List<StateMachineTestKitHistory.Step> steps,
+            List<KitInput> inputs,
             LogTime time,
-            long next) {
+            KitRun.@Nullable End<S> end) {
         this.machine = machine;
         this.codec = codec;
-        this.steps = steps;
+        this.inputs = inputs;
         this.time = time;
-        this.next = next;
+        this.end = end;
     }
 
     /**
-     * Creates a kit in the initial state.
+     * Creates a kit in the initial state. If the state machine declares a version, the kit first activates it, as a new
+     * group does: the entry at index 1 applies the upgrade command from version 0.
      *
      * @param machine the state machine to test
      * @param <S> the type of the state
-     * @return a kit whose clock is at {@link #START} and whose first command has index 1
+     * @return a kit whose clock is at {@link #START} and whose first entry has index 1
      */
     public static <S> StateMachineTestKit<S> of(StateMachine<S> machine) {
-        LogTime start = LogTime.START.at(START.toEpochMilli());
-        return new StateMachineTestKit<>(machine, new DefaultCodec(machine), List.of(), start, 1);
+        return ofVersion(machine, machine.options().version());
+    }
+
+    /**
+     * Creates a kit like {@link #of} at an earlier machine version, to test that version's behavior or to continue with
+     * {@link #whenActivated}.
+     *
+     * @param machine the state machine to test
+     * @param version the version to activate first; 0 for none
+     * @param <S> the type of the state
+     * @return a kit at that version
+     * @throws IllegalArgumentException if the version is negative or above that of the state machine
+     * @since 0.1.0
+     */
+    public static <S> StateMachineTestKit<S> ofVersion(StateMachine<S> machine, int version) {
+        requireImplemented(machine, version);
+        return new StateMachineTestKit<>(
+                machine,
+                new DefaultCodec(machine),
+                version == 0 ? List.of() : List.of(new KitInput.Activate(version)),
+                KitRun.START,
+                version == 0 ? KitRun.End.initial(machine.initial()) : null);
+    }
+
+    private static void requireImplemented(StateMachine<?> machine, int version) {
+        if (version < 0 || version > machine.options().version()) {
+            throw new IllegalArgumentException("The state machine implements the versions 0 to "
+                    + machine.options().version() + ", not " + version + ". Declare the highest with .version(n).");
+        }
     }
 
     /**
@@ -90,7 +133,7 @@ public final class StateMachineTestKit<S> {
      * @return a kit with that codec
      */
     public StateMachineTestKit<S> encoding(Codec through) {
-        return new StateMachineTestKit<>(machine, () -> through, steps, time, next);
+        return new StateMachineTestKit<>(machine, () -> through, inputs, time, end);
     }
 
     /**
@@ -99,36 +142,61 @@ public final class StateMachineTestKit<S> {
      * @return a kit that checks only the folds
      */
     public StateMachineTestKit<S> withoutEncoding() {
-        return new StateMachineTestKit<>(machine, () -> null, steps, time, next);
+        return new StateMachineTestKit<>(machine, () -> null, inputs, time, end);
     }
 
     /**
      * Sets the leader's clock, which the following commands see as {@link Meta#time}. A forward jump adds at most 10 s
      * to {@link Meta#elapsed}. If the clock is set back, {@link Meta#time} does not go backwards, and
-     * {@link Meta#elapsed} advances with the clock from there.
+     * {@link Meta#elapsed} advances with the clock from there. Timers that become due fire at the new time. To let more
+     * than 10 s pass for them, use {@link #passing}.
      *
      * @param sinceStart the time since {@link #START}
      * @return a kit at that time
      */
     public StateMachineTestKit<S> at(Duration sinceStart) {
         LogTime then = time.at(START.plus(sinceStart).toEpochMilli());
-        return new StateMachineTestKit<>(machine, codec, steps, then, next);
+        return advanced(new KitInput.Jump(then), then).withoutExceptionSince(this);
     }
 
     /**
      * Advances both {@link Meta#time} and {@link Meta#elapsed} by the given duration, as in a group that is in
-     * continuous use.
+     * continuous use. The timers that become due fire in order, each as an entry of its own at its due time. That
+     * includes timers which those commands schedule.
      *
      * @param passed the duration
      * @return a kit at that time
      * @throws IllegalArgumentException if the duration is negative
+     * @throws AssertionError if a timer's fold throws, timers keep firing without delay, or a check fails
      */
     public StateMachineTestKit<S> passing(Duration passed) {
+        return passed(passed).withoutExceptionSince(this);
+    }
+
+    private StateMachineTestKit<S> passed(Duration passed) {
         if (passed.isNegative()) {
             throw new IllegalArgumentException("Log time cannot go backwards, so it cannot advance by " + passed + ".");
         }
         LogTime then = new LogTime(time.millis() + passed.toMillis(), time.elapsedMillis() + passed.toMillis());
-        return new StateMachineTestKit<>(machine, codec, steps, then, next);
+        return advanced(new KitInput.Pass(then), then);
+    }
+
+    private StateMachineTestKit<S> advanced(KitInput input, LogTime then) {
+        List<KitInput> all = with(List.of(input));
+        return new StateMachineTestKit<>(machine, codec, all, then, timers().isEmpty() ? end() : checked(all));
+    }
+
+    /** A timer has no caller, so nothing else would tell the test that it was dropped. */
+    private StateMachineTestKit<S> withoutExceptionSince(StateMachineTestKit<S> before) {
+        for (KitOutcome outcome : outcomesSince(before)) {
+            if (outcome.kind() == KitOutcome.Kind.FOLD_THREW) {
+                throw new AssertionError(
+                        "The timer with " + outcome.command() + " was dropped: " + outcome.reason()
+                                + " If that is expected, use whenTimePasses(...).thenFoldThrew(...).",
+                        outcome.thrown());
+            }
+        }
+        return this;
     }
 
     /**
@@ -139,11 +207,13 @@ public final class StateMachineTestKit<S> {
      * @throws IllegalArgumentException if it is lower than the index that the next command would have had
      */
     public StateMachineTestKit<S> atIndex(long index) {
+        long next = end().next();
         if (index < next) {
             throw new IllegalArgumentException(
                     "The log is already at index " + next + " and cannot go back to " + index + ".");
         }
-        return new StateMachineTestKit<>(machine, codec, steps, time, index);
+        return new StateMachineTestKit<>(
+                machine, codec, with(List.of(new KitInput.Skip(index))), time, end().withNext(index));
     }
 
     /**
@@ -154,23 +224,23 @@ public final class StateMachineTestKit<S> {
      * @throws AssertionError if a command is rejected, or a determinism or encoding check fails
      */
     public StateMachineTestKit<S> given(Command<?>... commands) {
-        StateMachineTestKit<S> kit = this;
-        for (Command<?> command : commands) {
-            kit = kit.followedBy(command);
-        }
-        List<Applied<S, ?>> results = kit.checked();
-        for (int at = steps.size(); at < results.size(); at++) {
-            String reason = results.get(at).reason();
-            if (reason != null) {
-                throw new AssertionError("The commands of given(...) must succeed, but "
-                        + kit.steps.get(at).command() + " was rejected: " + reason);
+        StateMachineTestKit<S> kit = followedBy(Stream.of(commands)
+                .<KitInput>map(command -> new KitInput.Submit(null, command))
+                .toList());
+        for (KitOutcome outcome : kit.outcomesSince(this)) {
+            if (outcome.reason() != null) {
+                throw new AssertionError(
+                        "The commands of given(...) must succeed, but " + outcome.command() + " was rejected: "
+                                + outcome.reason(),
+                        outcome.thrown());
             }
         }
         return kit;
     }
 
     /**
-     * Applies the command under test.
+     * Applies the command under test. An exception from its fold is rethrown, unless the state machine is
+     * {@linkplain StateMachine.Builder#rejectingOnException rejecting on exceptions}.
      *
      * @param command the command
      * @param <R> the type of the reply
@@ -178,9 +248,103 @@ public final class StateMachineTestKit<S> {
      * @throws AssertionError if a determinism or encoding check fails
      */
     public <R> Then<S, R> when(Command<R> command) {
-        StateMachineTestKit<S> kit = followedBy(command);
-        List<Applied<S, ?>> results = kit.checked();
-        return new Then<>(kit, command, results.get(results.size() - 1));
+        return then(command.toString(), new KitInput.Submit(null, command));
+    }
+
+    /**
+     * Applies the command under test with an idempotency key. While the key is retained, the same command gets its
+     * first reply and is not folded again, and another command is {@linkplain Then#thenKeyReused refused}.
+     *
+     * @param key the caller's key
+     * @param command the command
+     * @param <R> the type of the reply
+     * @return the assertions on the result
+     * @throws IllegalArgumentException if the key is invalid
+     * @throws AssertionError if a determinism or encoding check fails
+     * @since 0.1.0
+     */
+    public <R> Then<S, R> when(String key, Command<R> command) {
+        Keys.requireValid(key);
+        return then(command.toString(), new KitInput.Submit(key, command));
+    }
+
+    /**
+     * Lets time pass like {@link #passing}, as the step under test.
+     *
+     * @param passed the duration; zero fires the timers that are already due
+     * @return the assertions on the timers that fired, and on what they did
+     * @throws IllegalArgumentException if the duration is negative
+     * @throws AssertionError if a timer would stop the replicas, timers keep firing without delay, or a check fails
+     * @since 0.1.0
+     */
+    public Then<S, Object> whenTimePasses(Duration passed) {
+        return new Then<>(this, passed(passed), "the passing of " + passed, true);
+    }
+
+    /**
+     * Completes the oldest pending effect of a key, as a handler does that returns no command.
+     *
+     * @param key the effect's key
+     * @return the assertions on the result
+     * @throws AssertionError if no effect with this key is pending, or a check fails
+     * @since 0.1.0
+     */
+    public Then<S, Void> whenDelivered(String key) {
+        return then("the delivery of \"" + key + "\"", new KitInput.Deliver(key, null));
+    }
+
+    /**
+     * Completes the oldest pending effect of a key, and applies the command that its handler returned.
+     *
+     * @param key the effect's key
+     * @param result the handler's command
+     * @param <R> the type of the reply, which a real group discards
+     * @return the assertions on the result
+     * @throws AssertionError if no effect with this key is pending, the command would stop the replicas, or a check
+     *     fails
+     * @since 0.1.0
+     */
+    public <R> Then<S, R> whenDelivered(String key, Command<R> result) {
+        return then(result.toString(), new KitInput.Deliver(key, result));
+    }
+
+    /**
+     * Activates a machine version, and applies the upgrade command if there is one. Start with {@link #ofVersion}.
+     *
+     * @param version the new version
+     * @return the assertions on the result
+     * @throws IllegalArgumentException if the version is not above the active one, or above that of the state machine
+     * @throws AssertionError if the upgrade command would stop the replicas, or a check fails
+     * @since 0.1.0
+     */
+    public Then<S, Object> whenActivated(int version) {
+        requireImplemented(machine, version);
+        int active = end().version();
+        if (version <= active) {
+            throw new IllegalArgumentException("Version " + active + " is already active, so version " + version
+                    + " cannot be activated. Start at a lower one with StateMachineTestKit.ofVersion(machine, n).");
+        }
+        return then("the activation of version " + version, new KitInput.Activate(version));
+    }
+
+    /**
+     * Lists the pending timers.
+     *
+     * @return the timers, in the order in which they would fire
+     * @since 0.1.0
+     */
+    public List<PendingTimer> timers() {
+        return end().timers();
+    }
+
+    /**
+     * Lists the effects that are not delivered yet.
+     *
+     * @return the effects, in the order in which they were emitted
+     * @since 0.1.0
+     */
+    public List<PendingEffect> effects() {
+        return end().effects();
     }
 
     /**
@@ -194,18 +358,33 @@ public final class StateMachineTestKit<S> {
      */
     @SuppressWarnings("unchecked") // the builder ensures that the answer has the type that the query declares
     public <R> Asked<S, R> whenAsked(Query<R> query) {
-        Object answer = new StateMachineTestKitHistory<>(machine, codec.get(), steps).answered(query);
+        Object answer = new StateMachineTestKitHistory<>(machine, codec.get(), inputs).answered(query);
         return new Asked<>(this, query, (R) answer);
     }
 
-    private StateMachineTestKit<S> followedBy(Command<?> command) {
-        List<StateMachineTestKitHistory.Step> more = new ArrayList<>(steps);
-        more.add(new StateMachineTestKitHistory.Step(command, time.meta(next, 1)));
-        return new StateMachineTestKit<>(machine, codec, List.copyOf(more), time, next + 1);
+    private <R> Then<S, R> then(String step, KitInput input) {
+        return new Then<>(this, followedBy(List.of(input)), step, false);
     }
 
-    private List<Applied<S, ?>> checked() {
-        return new StateMachineTestKitHistory<>(machine, codec.get(), steps).checked();
+    private StateMachineTestKit<S> followedBy(List<KitInput> more) {
+        List<KitInput> all = with(more);
+        return new StateMachineTestKit<>(machine, codec, all, time, checked(all));
+    }
+
+    private List<KitInput> with(List<KitInput> more) {
+        return Stream.concat(inputs.stream(), more.stream()).toList();
+    }
+
+    private KitRun.End<S> checked(List<KitInput> all) {
+        return new StateMachineTestKitHistory<>(machine, codec.get(), all).checked();
+    }
+
+    private KitRun.End<S> end() {
+        return end == null ? checked(inputs) : end;
+    }
+
+    private List<KitOutcome> outcomesSince(StateMachineTestKit<S> before) {
+        return end().outcomes().stream().skip(before.end().outcomes().size()).toList();
     }
 
     /** Created lazily, so that {@link #encoding} can replace a codec that would refuse the state machine. */
@@ -231,7 +410,8 @@ public final class StateMachineTestKit<S> {
     }
 
     /**
-     * Assertions on the result of a command.
+     * Assertions on the result of a step. If the step applied several commands, because several timers fired, the
+     * assertions on a reply or a rejection are about the last.
      *
      * @param <S> the type of the state
      * @param <R> the type of the reply
@@ -239,13 +419,17 @@ public final class StateMachineTestKit<S> {
      */
     public static final class Then<S, R> {
         private final StateMachineTestKit<S> kit;
-        private final Command<R> command;
-        private final Applied<S, ?> result;
+        private final String step;
+        private final List<KitOutcome> outcomes;
+        private final boolean firesTimers;
+        private final long firstIndex;
 
-        private Then(StateMachineTestKit<S> kit, Command<R> command, Applied<S, ?> result) {
+        private Then(StateMachineTestKit<S> before, StateMachineTestKit<S> kit, String step, boolean firesTimers) {
             this.kit = kit;
-            this.command = command;
-            this.result = result;
+            this.step = step;
+            this.outcomes = kit.outcomesSince(before);
+            this.firesTimers = firesTimers;
+            this.firstIndex = before.end().next();
         }
 
         /**
@@ -256,13 +440,23 @@ public final class StateMachineTestKit<S> {
          * @throws AssertionError if the reply differs, or the command was rejected
          */
         public Then<S, R> thenReply(R expected) {
-            if (result.reason() != null) {
-                throw new AssertionError(
-                        command + " was expected to reply " + expected + ", but was rejected: " + result.reason());
-            }
-            if (!expected.equals(result.reply())) {
-                throw new AssertionError(
-                        command + " was expected to reply " + expected + ", but the reply was " + result.reply() + ".");
+            return requireLast(
+                    "reply " + expected,
+                    last -> last.kind() == KitOutcome.Kind.REPLIED && Objects.equals(expected, last.value()));
+        }
+
+        /**
+         * Asserts that no command of this step was rejected or refused. Use it for a {@code Command<Void>}.
+         *
+         * @return this
+         * @throws AssertionError if one was
+         * @since 0.1.0
+         */
+        public Then<S, R> thenSucceeded() {
+            for (KitOutcome outcome : outcomes) {
+                if (outcome.reason() != null) {
+                    throw unexpected(outcome, "succeed", outcome.actual());
+                }
             }
             return this;
         }
@@ -275,36 +469,211 @@ public final class StateMachineTestKit<S> {
          * @throws AssertionError if the reason differs, or the fold replied
          */
         public Then<S, R> thenRejected(String reason) {
-            if (!reason.equals(result.reason())) {
-                throw new AssertionError(command + " was expected to be rejected with \"" + reason + "\", but "
-                        + (result.reason() == null
-                                ? "the reply was " + result.reply() + "."
-                                : "the reason was \"" + result.reason() + "\"."));
+            String expected = "be rejected with \"" + reason + "\"";
+            KitOutcome last = last(expected);
+            if (!reason.equals(last.reason())) {
+                throw unexpected(
+                        last,
+                        expected,
+                        last.reason() == null ? last.actual() : "the reason was \"" + last.reason() + "\".");
             }
             return this;
         }
 
         /**
-         * Asserts that the state after the command satisfies a predicate.
+         * Asserts that the fold rejected the command with {@link Applied#rejectedWith}.
+         *
+         * @param rejection the expected value, compared with {@code equals}
+         * @return this
+         * @throws AssertionError if the value differs, or the command had another outcome
+         * @since 0.1.0
+         */
+        public Then<S, R> thenRejectedWith(Object rejection) {
+            return requireLast(
+                    "be rejected with the value " + rejection,
+                    last -> last.kind() == KitOutcome.Kind.REJECTED && rejection.equals(last.value()));
+        }
+
+        /**
+         * Asserts that a command of this step was rejected because its fold threw, under
+         * {@link StateMachine.Builder#rejectingOnException}.
+         *
+         * @param type the exception's class or a superclass
+         * @return this
+         * @throws AssertionError if no fold threw such an exception
+         * @since 0.1.0
+         */
+        public Then<S, R> thenFoldThrew(Class<? extends Throwable> type) {
+            return requireAny("throw " + type.getName(), outcome -> type.isInstance(outcome.thrown()));
+        }
+
+        /**
+         * Asserts that a command of this step was not applied, because it would emit into a full backlog of effects. A
+         * caller's command is refused, and a timer is postponed.
+         *
+         * @return this
+         * @throws AssertionError if none was
+         * @since 0.1.0
+         */
+        public Then<S, R> thenOverloaded() {
+            return requireAny(
+                    "find the effect backlog full", outcome -> outcome.kind() == KitOutcome.Kind.BACKLOG_FULL);
+        }
+
+        /**
+         * Asserts that the command was refused, because its idempotency key belongs to another command.
+         *
+         * @return this
+         * @throws AssertionError if the command had another outcome
+         * @since 0.1.0
+         */
+        public Then<S, R> thenKeyReused() {
+            return requireLast("be refused for reusing a key", last -> last.kind() == KitOutcome.Kind.KEY_REUSED);
+        }
+
+        /**
+         * Asserts that a timer is pending.
+         *
+         * @param key the timer's key
+         * @param remaining the time until it is due
+         * @param command its command, compared with {@code equals}
+         * @return this
+         * @throws AssertionError if there is no such timer
+         * @since 0.1.0
+         */
+        public Then<S, R> thenTimer(String key, Duration remaining, Command<?> command) {
+            return requireEqual(
+                    "the timers with the key \"" + key + "\"",
+                    List.of(new PendingTimer(key, remaining, command)),
+                    timersOf(key));
+        }
+
+        /**
+         * Asserts that no timer with a key is pending.
+         *
+         * @param key the key
+         * @return this
+         * @throws AssertionError if there is one
+         * @since 0.1.0
+         */
+        public Then<S, R> thenNoTimer(String key) {
+            return requireEqual("the timers with the key \"" + key + "\"", List.of(), timersOf(key));
+        }
+
+        private List<PendingTimer> timersOf(String key) {
+            return kit.timers().stream()
+                    .filter(timer -> timer.key().equals(key))
+                    .toList();
+        }
+
+        /**
+         * Asserts which timers fired in this step. That includes those whose command was rejected or threw, but none
+         * that was postponed.
+         *
+         * @param commands their commands, in order; none to assert that no timer fired
+         * @return this
+         * @throws AssertionError if the commands or their order differ
+         * @since 0.1.0
+         */
+        public Then<S, R> thenFired(Command<?>... commands) {
+            return requireEqual(
+                    "the timers that fired",
+                    List.of(commands),
+                    outcomes.stream()
+                            .filter(outcome -> firesTimers && outcome.kind() != KitOutcome.Kind.BACKLOG_FULL)
+                            .map(KitOutcome::command)
+                            .toList());
+        }
+
+        /**
+         * Asserts which effects this step emitted, with any key.
+         *
+         * @param effects their values, in order; none to assert that nothing was emitted
+         * @return this
+         * @throws AssertionError if the values or their order differ
+         * @since 0.1.0
+         */
+        public Then<S, R> thenEmitted(Object... effects) {
+            return requireEqual(
+                    "the emitted effects", List.of(effects), values(effect -> effect.index() >= firstIndex));
+        }
+
+        /**
+         * Asserts which effects of a key await delivery, including those of earlier steps.
+         *
+         * @param key the key
+         * @param effects their values, in order; none to assert that all are delivered
+         * @return this
+         * @throws AssertionError if the values or their order differ
+         * @since 0.1.0
+         */
+        public Then<S, R> thenUndelivered(String key, Object... effects) {
+            return requireEqual(
+                    "the undelivered effects with the key \"" + key + "\"",
+                    List.of(effects),
+                    values(effect -> effect.key().equals(key)));
+        }
+
+        private List<Object> values(Predicate<PendingEffect> wanted) {
+            return kit.effects().stream()
+                    .filter(wanted)
+                    .map(PendingEffect::value)
+                    .toList();
+        }
+
+        private Then<S, R> requireEqual(String what, List<?> expected, List<?> actual) {
+            if (!expected.equals(actual)) {
+                throw new AssertionError("After " + step + " " + what + " were expected to be " + expected
+                        + ", but were " + actual + ".");
+            }
+            return this;
+        }
+
+        private Then<S, R> requireAny(String expected, Predicate<KitOutcome> holds) {
+            return outcomes.stream().anyMatch(holds) ? this : requireLast(expected, holds);
+        }
+
+        private Then<S, R> requireLast(String expected, Predicate<KitOutcome> holds) {
+            KitOutcome last = last(expected);
+            if (!holds.test(last)) {
+                throw unexpected(last, expected, last.actual());
+            }
+            return this;
+        }
+
+        private KitOutcome last(String expected) {
+            if (outcomes.isEmpty()) {
+                throw new AssertionError("A command was expected to " + expected + ", but " + step + " applied none.");
+            }
+            return outcomes.get(outcomes.size() - 1);
+        }
+
+        private static AssertionError unexpected(KitOutcome outcome, String expected, String actual) {
+            return new AssertionError(
+                    outcome.command() + " was expected to " + expected + ", but " + actual, outcome.thrown());
+        }
+
+        /**
+         * Asserts that the state after the step satisfies a predicate.
          *
          * @param holds the predicate
          * @return this
          * @throws AssertionError if the predicate returns false
          */
         public Then<S, R> thenState(Predicate<? super S> holds) {
-            if (!holds.test(result.state())) {
-                throw new AssertionError("After " + command + " the state is not as expected: " + result.state());
+            if (!holds.test(state())) {
+                throw new AssertionError("After " + step + " the state is not as expected: " + state());
             }
             return this;
         }
 
         /**
-         * Returns the state after the command, for use with another assertion library.
+         * Returns the state after the step, for use with another assertion library.
          *
          * @return the state
          */
         public S state() {
-            return Objects.requireNonNull(result.state());
+            return kit.end().state();
         }
 
         /**

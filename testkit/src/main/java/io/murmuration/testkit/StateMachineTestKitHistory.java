@@ -6,68 +6,72 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Verification;
+import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Replays commands from the initial state several times, to detect anything that would make replicas diverge. */
+/**
+ * Replays a test from the initial state several times, to detect anything that would make replicas diverge. The first
+ * replay goes through the production core, which decides what is folded. The others repeat those folds. Used once.
+ */
 final class StateMachineTestKitHistory<S> {
     private final StateMachine<S> machine;
     private final @Nullable Codec codec;
-    private final List<Step> steps;
-
-    /** A command and its entry's metadata. */
-    record Step(Command<?> command, Meta meta) {}
+    private final List<KitInput> inputs;
+    private final List<KitReplica.Folded> steps = new ArrayList<>();
+    /** Of each step's state, as the fold returned it. */
+    private final List<Fingerprint> fingerprints = new ArrayList<>();
 
     /** The observable form of a value. A state's fingerprint must never change after a fold has returned it. */
     private record Fingerprint(
             int hash, String text, @Nullable EncodedState encoded) {}
 
-    StateMachineTestKitHistory(StateMachine<S> machine, @Nullable Codec codec, List<Step> steps) {
+    StateMachineTestKitHistory(StateMachine<S> machine, @Nullable Codec codec, List<KitInput> inputs) {
         this.machine = machine;
         this.codec = codec;
-        this.steps = steps;
+        this.inputs = inputs;
     }
 
-    /** Runs all checks and returns the result of each step. */
-    List<Applied<S, ?>> checked() {
+    /** Runs all checks and returns the end of the first replay. */
+    KitRun.End<S> checked() {
         requireEquals(machine.initial());
-        List<Fingerprint> fingerprints = new ArrayList<>();
-        List<Applied<S, ?>> results = folded(UnaryOperator.identity(), fingerprints);
-        for (int at = 0; at < results.size(); at++) {
+        KitRun.End<S> end = new KitRun<>(machine, codec, this::recorded).run(inputs);
+        for (int at = 0; at < steps.size(); at++) {
             Command<?> command = steps.get(at).command();
-            requireSame(fingerprints.get(at), results.get(at).state(), "The state after " + command);
+            Applied<?, ?> result = steps.get(at).result();
+            requireSame(fingerprints.get(at), result.state(), "The state after " + command);
             roundTrip("The command", command);
-            roundTrip("The reply", results.get(at).reply());
-            requireSnapshot(results.get(at).state());
+            roundTrip("The reply", result.reply());
+            roundTrip("The rejection", result.rejection());
+            result.actions().forEach(this::roundTrip);
+            requireSnapshot(result.state());
         }
+        end.outcomes().stream()
+                .filter(outcome -> outcome.reason() != null)
+                .forEach(outcome -> roundTrip("The command", outcome.command()));
         awaitClock();
         compare(
-                results,
-                folded(UnaryOperator.identity(), new ArrayList<>()),
+                folded(UnaryOperator.identity()),
                 "Take time from Meta.time(), expiry from Meta.elapsed() and randomness from Meta.random(); do not"
                         + " read a clock, file or static variable.");
         compare(
-                results,
-                folded(Reordered::of, new ArrayList<>()),
+                folded(Reordered::of),
                 "The second time every HashMap, HashSet, Map.of and Set.of iterated in another order, as it may on"
                         + " another node: use a sorted or a linked collection.");
-        return results;
+        return end;
     }
 
     /** Runs all checks and returns the answer to a query on the final state. */
     Object answered(Query<?> query) {
-        List<Applied<S, ?>> results = checked();
-        S state = results.isEmpty()
-                ? machine.initial()
-                : results.get(results.size() - 1).state();
+        S state = checked().state();
         roundTrip("The query", query);
         Fingerprint fingerprint = fingerprint(state);
         Object answer = machine.answer(state, query);
@@ -86,25 +90,43 @@ final class StateMachineTestKitHistory<S> {
         return answer;
     }
 
-    /** Applies all steps, and records the fingerprint of each state as the fold returned it. */
-    private List<Applied<S, ?>> folded(UnaryOperator<Object> before, List<Fingerprint> fingerprints) {
+    /** Applies an entry of the first replay, and records its fold. */
+    private KitReplica.Result recorded(Object state, Supplier<KitReplica.Result> entry) {
+        Fingerprint before = fingerprint(state);
+        KitReplica.Result applied = entry.get();
+        KitReplica.Folded step = applied.folded();
+        if (step == null) {
+            requireSame(before, state, "The state that the fold of a refused command was given");
+        } else {
+            requireValid(before, state, step.command(), step.result());
+            steps.add(step);
+            fingerprints.add(fingerprint(step.result().state()));
+        }
+        return applied;
+    }
+
+    /** Repeats the folds of the first replay. */
+    private List<Applied<S, ?>> folded(UnaryOperator<Object> before) {
         List<Applied<S, ?>> results = new ArrayList<>();
         S state = machine.initial();
-        for (Step step : steps) {
+        for (KitReplica.Folded step : steps) {
             S given = cast(before.apply(state));
             Fingerprint fingerprint = fingerprint(given);
             Applied<S, ?> result = machine.apply(given, (Command<?>) before.apply(step.command()), step.meta());
-            requireSame(fingerprint, given, "The state that the fold of " + step.command() + " was given");
-            if (result.reply() == null && result.reason() == null) {
-                throw new AssertionError("The fold replied null to " + step.command()
-                        + ": the caller would only learn that the reply is lost. Reply with a value, such as an"
-                        + " Optional, or reject the command.");
-            }
+            requireValid(fingerprint, given, step.command(), result);
             results.add(result);
-            fingerprints.add(fingerprint(result.state()));
             state = result.state();
         }
         return results;
+    }
+
+    private void requireValid(Fingerprint before, Object given, Command<?> command, Applied<?, ?> result) {
+        requireSame(before, given, "The state that the fold of " + command + " was given");
+        if (result.reply() == null && result.reason() == null && !machine.repliesVoid(command)) {
+            throw new AssertionError("The fold replied null to " + command
+                    + ": the caller would only learn that the reply is lost. Reply with a value, such as an"
+                    + " Optional, or reject the command.");
+        }
     }
 
     @SuppressWarnings("unchecked") // the value is the state itself or an equal one of the same class
@@ -112,14 +134,16 @@ final class StateMachineTestKitHistory<S> {
         return (S) state;
     }
 
-    private void compare(List<Applied<S, ?>> first, List<Applied<S, ?>> second, String advice) {
-        for (int at = 0; at < first.size(); at++) {
-            Applied<S, ?> one = first.get(at);
+    private void compare(List<Applied<S, ?>> second, String advice) {
+        for (int at = 0; at < steps.size(); at++) {
+            Applied<?, ?> one = steps.get(at).result();
             Applied<S, ?> other = second.get(at);
             Command<?> command = steps.get(at).command();
             differ(command, "reply", one.reply(), other.reply(), advice);
             differ(command, "reason", one.reason(), other.reason(), advice);
             differ(command, "state", one.state(), other.state(), advice);
+            differ(command, "rejection", one.rejection(), other.rejection(), advice);
+            differ(command, "timers and effects", one.actions(), other.actions(), advice);
         }
     }
 
@@ -144,6 +168,14 @@ final class StateMachineTestKitHistory<S> {
         if (!after.equals(before)) {
             throw new AssertionError(what + " was modified in place, from " + before.text() + " to " + after.text()
                     + ": a state must be immutable, because snapshots and reads keep references to it.");
+        }
+    }
+
+    private void roundTrip(Action action) {
+        if (action instanceof Action.Schedule timer) {
+            roundTrip("The timer's command", timer.command());
+        } else if (action instanceof Action.Emit emit) {
+            roundTrip("The effect", emit.effect());
         }
     }
 

@@ -1,0 +1,199 @@
+package io.murmuration.testkit;
+
+import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.DeliveryLimits;
+import io.murmuration.core.apply.DryRunCopy;
+import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.LeaderPort;
+import io.murmuration.core.apply.LeaderTasks;
+import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.MachineSettings;
+import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Snapshot;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.StateMachine;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The production {@link Machine} and its leader's dry runs, without a log or a clock. Each entry is committed at once,
+ * at the index and time that the test has chosen. Lives for one replay, and is not thread-safe.
+ */
+final class KitReplica<S> {
+    static final long SESSION = 1;
+    static final Members MEMBERS = Members.NONE.withFeatureLevel(FeatureLevel.LATEST);
+
+    private static final long TERM = 1;
+    private static final Peer SELF = new Peer("test", new UUID(0, 0));
+    private static final MachineSettings SETTINGS = MachineSettings.DEFAULT.withSessions(
+            new Sessions.Bounds(1, Sessions.BYTES_MAX, Duration.ofMillis(Long.MAX_VALUE)));
+    private static final DeliveryLimits NO_DELIVERIES = new DeliveryLimits(1, 1, 1, 1);
+
+    private final Blueprint<S> blueprint;
+    private final DryRunPort port = new DryRunPort();
+    /** The exceptions of aborted commands, by index. */
+    private final Map<Long, Throwable> thrown = new HashMap<>();
+
+    private Machine<S> machine;
+    private LeaderTasks tasks;
+    private @Nullable Folded folded;
+
+    /** A call of a fold. */
+    record Folded(Command<?> command, Meta meta, Applied<?, ?> result) {}
+
+    /**
+     * The result of an entry.
+     *
+     * @param folded the fold that the entry ran, or null
+     * @param reply the reply to a caller, or why the entry was aborted, or null
+     * @param thrown the exception behind an aborted entry or its retained reply, or null
+     */
+    record Result(
+            @Nullable Folded folded,
+            @Nullable Reply reply,
+            @Nullable Throwable thrown) {}
+
+    KitReplica(StateMachine<S> folds, ValueTable values, LogTime start) {
+        StateMachine<S> observed =
+                folds.observed((command, meta, before, result) -> folded = new Folded(command, meta, result));
+        blueprint = new Blueprint<>("test", SELF, observed, values, SETTINGS);
+        MachineOptions.Retention keys = folds.options().retention();
+        ManagedState.Retention retention =
+                new ManagedState.Retention(keys.time().toMillis(), keys.bytes());
+        machine = restored(0, start, folds.initial(), new ManagedState(0, List.of(), List.of(), retention, List.of()));
+        tasks = new LeaderTasks(machine, NO_DELIVERIES, port);
+    }
+
+    S state() {
+        return machine.state();
+    }
+
+    ManagedState managed() {
+        return machine.managed();
+    }
+
+    /**
+     * Commits and applies an entry.
+     *
+     * @throws FoldFailed if a replica would stop
+     */
+    Result apply(long index, LogTime time, Payload payload) {
+        if (index != machine.applied().index() + 1
+                || !machine.time().at(time.clockMillis()).equals(time)) {
+            // A snapshot stands for the entries that the test has left out.
+            machine = restored(index - 1, time, machine.state(), machine.managed());
+            tasks = new LeaderTasks(machine, NO_DELIVERIES, port);
+        }
+        Entry entry = new Entry(new EntryId(index, TERM), time.clockMillis(), payload);
+        boolean abortable = blueprint.machine().options().needsDryRun() && !(payload instanceof Payload.MembersSet);
+        Reply.Aborted aborted = abortable ? dryRun(entry) : null;
+        if (aborted != null) {
+            entry = new Entry(entry.id(), entry.timeMillis(), new Payload.Aborted(payload, aborted));
+        }
+        folded = null;
+        ClientRpc.Outcome outcome = null;
+        for (Effect effect : machine.committed(List.of(entry), true)) {
+            if (effect instanceof Effect.Stop stop) {
+                throw stop.cause();
+            }
+            if (effect instanceof Effect.Answer answer && answer.message() instanceof ClientRpc.Outcomes answered) {
+                outcome = answered.outcomes().get(0);
+            }
+        }
+        return outcome == null
+                ? new Result(folded, aborted, thrown.get(index))
+                : new Result(folded, outcome.reply(), thrown.get(outcome.index()));
+    }
+
+    private Machine<S> restored(long index, LogTime time, S state, ManagedState managed) {
+        Snapshot.Session session =
+                new Snapshot.Session(SESSION, new UUID(0, 0), SELF.node(), 1, time.elapsedMillis(), List.of());
+        EntryId last = index == 0 ? EntryId.NONE : new EntryId(index, TERM);
+        Sessions.Table sessions = new Sessions.Table(List.of(session), List.of());
+        return Machine.restored(
+                blueprint, new Image<>(last, MEMBERS, time, blueprint.shape(), 0, sessions, state, managed));
+    }
+
+    /** Returns why the leader would abort the entry, or null. */
+    private Reply.@Nullable Aborted dryRun(Entry entry) {
+        port.copy = null;
+        port.result = null;
+        port.cause = null;
+        tasks.dryRun(new DryRun(entry.index(), List.of(entry), true));
+        tasks.step(0, 0);
+        if (port.copy != null) {
+            tasks.copied(port.copy);
+            tasks.step(0, 0);
+        }
+        if (port.cause != null) {
+            thrown.put(entry.index(), port.cause);
+        }
+        return Objects.requireNonNull(port.result).aborted().get(entry.index());
+    }
+
+    /** The tasks never learn that they lead, so they neither tick nor deliver: the test decides when that happens. */
+    private static final class DryRunPort implements LeaderPort {
+        @Nullable
+        DryRunCopy copy;
+
+        DryRun.@Nullable Result result;
+
+        @Nullable
+        Throwable cause;
+
+        @Override
+        public void followLeadership() {}
+
+        @Override
+        public void append(long term, List<Payload> payloads) {
+            throw new IllegalStateException("Only a leader appends " + payloads + ".");
+        }
+
+        @Override
+        public void deliver(Attempt attempt) {
+            throw new IllegalStateException("Only a leader delivers " + attempt + ".");
+        }
+
+        @Override
+        public void abandon(Attempt attempt) {
+            throw new IllegalStateException("Only a leader abandons " + attempt + ".");
+        }
+
+        @Override
+        public void copy(Supplier<DryRunCopy> job) {
+            copy = job.get();
+        }
+
+        @Override
+        public void dryRunEnded(DryRun.Result ended) {
+            result = ended;
+        }
+
+        @Override
+        public void report(String sentence, @Nullable Throwable reported) {
+            cause = reported;
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.murmuration.testkit;
+
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Turns a test's inputs into log entries, and applies them to a {@link KitReplica}. Not thread-safe. */
+final class KitRun<S> {
+    /** The most timers that may be scheduled and fired without time passing. */
+    static final int ZERO_DELAY_FIRINGS_MAX = 1_000;
+
+    /** The most timers that one input may fire. Every later step replays them. */
+    static final int FIRINGS_MAX = 100_000;
+
+    static final LogTime START = LogTime.START.at(StateMachineTestKit.START.toEpochMilli());
+
+    private final StateMachine<S> machine;
+    private final ValueTable values;
+    private final KitReplica<S> replica;
+    private final EntryCheck check;
+    private final List<KitOutcome> outcomes = new ArrayList<>();
+    private LogTime time = START;
+    private long next = 1;
+
+    /** Applies an entry, and checks what it does to the state. */
+    interface EntryCheck {
+        KitReplica.Result around(Object state, Supplier<KitReplica.Result> entry);
+    }
+
+    /**
+     * Where a run has ended.
+     *
+     * @param next the index of the next entry
+     * @param version the active machine version
+     * @param timers in firing order
+     * @param effects in the order of emission
+     * @param outcomes of all commands, in log order
+     */
+    record End<S>(
+            S state,
+            long next,
+            int version,
+            List<PendingTimer> timers,
+            List<PendingEffect> effects,
+            List<KitOutcome> outcomes) {
+        static <S> End<S> initial(S state) {
+            return new End<>(state, 1, 0, List.of(), List.of(), List.of());
+        }
+
+        End<S> withNext(long index) {
+            return new End<>(state, index, version, timers, effects, outcomes);
+        }
+    }
+
+    KitRun(StateMachine<S> machine, @Nullable Codec codec, EntryCheck check) {
+        this.machine = machine;
+        this.values = new ValueTable(codec);
+        this.replica = new KitReplica<>(machine, values, START);
+        this.check = check;
+    }
+
+    End<S> run(List<KitInput> inputs) {
+        inputs.forEach(this::take);
+        ManagedState managed = replica.managed();
+        List<PendingEffect> effects = managed.effects().stream()
+                .sorted(Comparator.comparingInt(effect -> ValueTable.number(effect.value())))
+                .map(each -> new PendingEffect(each.key(), each.id(), each.index(), values.decode(each.value())))
+                .toList();
+        List<PendingTimer> timers = managed.timers().stream().map(this::pending).toList();
+        return new End<>(replica.state(), next, managed.version(), timers, effects, List.copyOf(outcomes));
+    }
+
+    private void take(KitInput input) {
+        if (input instanceof KitInput.Submit submit) {
+            submit(submit.key(), submit.command());
+        } else if (input instanceof KitInput.Pass pass) {
+            fireUntil(pass.until().elapsedMillis());
+            time = pass.until();
+        } else if (input instanceof KitInput.Jump jump) {
+            time = jump.to();
+            fireUntil(time.elapsedMillis());
+        } else if (input instanceof KitInput.Skip skip) {
+            next = skip.index();
+        } else if (input instanceof KitInput.Deliver deliver) {
+            deliver(deliver.key(), deliver.result());
+        } else if (input instanceof KitInput.Activate activate) {
+            Payload activation = new Payload.MembersSet(KitReplica.MEMBERS.withMachineVersion(activate.version()));
+            applyInternal("The upgrade to version " + activate.version(), activation, null);
+        } else {
+            throw new IllegalStateException("The kit cannot run " + input + ".");
+        }
+    }
+
+    private void submit(@Nullable String key, Command<?> command) {
+        Encoded encoded = encoded(command);
+        if (key != null) {
+            encoded = new KeyedCommand(key, values.fingerprint(command, encoded), encoded).wrapped();
+        }
+        try {
+            apply(new Payload.Proposed(KitReplica.SESSION, next, next, encoded), command);
+        } catch (FoldFailed failure) {
+            KitRun.<RuntimeException>rethrow(Objects.requireNonNull(failure.getCause()));
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the test gets the fold's own exception, which may be a checked one
+    private static <T extends Throwable> void rethrow(Throwable thrown) throws T {
+        throw (T) thrown;
+    }
+
+    private void deliver(String key, @Nullable Command<?> result) {
+        ManagedState.Effect first = replica.managed().effects().stream()
+                .filter(effect -> effect.key().equals(key))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("No effect with the key \"" + key + "\" is pending."));
+        Payload completed = new Payload.EffectCompleted(key, first.id(), result == null ? null : encoded(result));
+        applyInternal("The effect's result " + result, completed, result);
+    }
+
+    /** A command without a fold never reaches the log, so no policy turns it into a rejection. */
+    private Encoded encoded(Command<?> command) {
+        if (machine.commands().stream().noneMatch(type -> type.isInstance(command))) {
+            machine.apply(replica.state(), command, time.meta(next, 1)); // throws, and names the missing fold
+        }
+        return values.encode(command);
+    }
+
+    private void fireUntil(long elapsedMillis) {
+        List<ManagedState.Timer> timers = replica.managed().timers();
+        int firingsLeftNow = timers.size() + ZERO_DELAY_FIRINGS_MAX;
+        for (int firings = 0; !timers.isEmpty() && timers.get(0).dueMillis() <= elapsedMillis; firings++) {
+            PendingTimer timer = pending(timers.get(0));
+            long wait = timer.remaining().toMillis();
+            if (wait > 0) {
+                time = new LogTime(time.millis() + wait, time.elapsedMillis() + wait);
+                firingsLeftNow = timers.size() + ZERO_DELAY_FIRINGS_MAX;
+            }
+            if (firingsLeftNow-- == 0) {
+                throw tooMany(
+                        "More than %,d timers were scheduled and fired without time passing, and the next is \"%s\""
+                                + " with %s. A group would write to its log without pause. Give the timer a positive"
+                                + " delay, or end the chain.",
+                        ZERO_DELAY_FIRINGS_MAX, timer);
+            }
+            if (firings == FIRINGS_MAX) {
+                throw tooMany(
+                        "More than %,d timers are due in one step, and the next is \"%s\" with %s. The kit replays"
+                                + " all of them at each later step, so let less time pass.",
+                        FIRINGS_MAX, timer);
+            }
+            applyInternal(
+                    "The timer \"" + timer.key() + "\" with " + timer.command(), new Payload.Tick(), timer.command());
+            timers = replica.managed().timers();
+        }
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // both formats take the same three arguments
+    private static AssertionError tooMany(String format, int limit, PendingTimer next) {
+        return new AssertionError(String.format(Locale.ROOT, format, limit, next.key(), next.command()));
+    }
+
+    private PendingTimer pending(ManagedState.Timer timer) {
+        Duration remaining = Duration.ofMillis(Math.max(0, timer.dueMillis() - time.elapsedMillis()));
+        return new PendingTimer(timer.key(), remaining, (Command<?>) values.decode(timer.command()));
+    }
+
+    /** Applies an entry that has no caller, whose exception alone would not say where it comes from. */
+    private void applyInternal(String what, Payload payload, @Nullable Command<?> command) {
+        try {
+            apply(payload, command);
+        } catch (FoldFailed failure) {
+            throw new AssertionError(
+                    what + " would stop every replica, because it threw " + failure.getCause(), failure.getCause());
+        }
+    }
+
+    private void apply(Payload payload, @Nullable Command<?> command) {
+        KitReplica.Result result = check.around(replica.state(), () -> replica.apply(next, time, payload));
+        next++;
+        if (result.folded() != null) {
+            outcomes.add(
+                    KitOutcome.folded(result.folded().command(), result.folded().result()));
+        } else if (command != null) {
+            outcomes.add(KitOutcome.unfolded(command, Objects.requireNonNull(result.reply()), values, result.thrown()));
+        }
+    }
+}
