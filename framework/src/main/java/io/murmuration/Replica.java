@@ -111,13 +111,30 @@ public interface Replica<S> extends GroupClient {
 
     /**
      * Requests a snapshot of this node's state, for example before a planned restart. The state is captured between two
-     * entries, and is encoded and written in the background. The snapshot is complete when {@link Status#snapshot}
-     * reaches the index that was applied at the time of the call.
+     * entries, and is encoded and written in the background. To learn when it is durable, call {@link #snapshot}
+     * instead.
      *
      * <p>The call has no effect if nothing was applied since the last snapshot, or while the replica is not running.
      * Snapshots are also taken automatically, every {@code murmuration.snapshot-every-bytes}.
      */
     void requestSnapshot();
+
+    /**
+     * Waits for a durable snapshot of everything that this node has applied at the time of the call, and takes one if
+     * there is none. It needs no leader. A follower may not yet have applied a command that another node acknowledged;
+     * to include those, call {@link #read} first.
+     *
+     * @param timeout how long to wait; must be positive
+     * @return the snapshot's index, or 0 if no entry was ever applied. Fails with a {@link DeclinedException} if the
+     *     snapshot cannot be encoded or saved, with {@link NotAppliedException.Closed} if the replica is not running,
+     *     stops, or does not report its applied index in time, with {@link NotAppliedException.Overloaded} if 1,024
+     *     calls are waiting, and with an {@link OutcomeUnknownException} if the snapshot is still in progress at the
+     *     timeout
+     * @since 0.1.0
+     */
+    default CompletionStage<Long> snapshot(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot wait for a snapshot.");
+    }
 
     /**
      * Takes a backup on this node, while the group keeps serving. It contains every command that was acknowledged on
@@ -171,6 +188,20 @@ public interface Replica<S> extends GroupClient {
      * @return the current configuration, once the node leads
      */
     CompletionStage<MembersView> transferLeadership(String node);
+
+    /**
+     * Returns whether this node currently believes that it leads the group. The call is cheap and never blocks.
+     *
+     * <p>It is not a lock. Leadership can change right after the call, and a leader that is partitioned away or paused
+     * returns true until it notices, while another node may already lead. For work that must not be lost or done twice,
+     * use a command, a timer or an effect.
+     *
+     * @return true on the leader; false on other members, and while the replica is stopped, halted or restarting
+     * @since 0.1.0
+     */
+    default boolean isLeader() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot tell whether it leads.");
+    }
 
     /**
      * Returns this node's view of the group. It also works while there is no leader or the replica is not running.

@@ -82,13 +82,24 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
     /** The application or Log has requested a snapshot. */
     record Requested() implements Local {}
 
+    /** A caller that waits for a durable snapshot which includes an index. The Machine must have applied it. */
+    sealed interface Waiter extends Local, GatewayMessage {
+        long index();
+
+        /** The requester fails it when it stops waiting, and the Gateway when the replica stops. */
+        CompletableFuture<?> result();
+    }
+
+    /** Requests a snapshot, and completes the result with its index. */
+    record AwaitDurable(long index, CompletableFuture<Long> result) implements Waiter {}
+
     /**
-     * Requests a backup. The Machine must have applied the index.
+     * Requests a backup.
      *
      * @param index the lowest index that the backup must include
-     * @param result completed with the backup; the requester fails it when it stops waiting
+     * @param result completed with the backup
      */
-    record Export(long index, CompletableFuture<Exported> result) implements Local, GatewayMessage {}
+    record Export(long index, CompletableFuture<Exported> result) implements Waiter {}
 
     /**
      * A backup.

@@ -1,7 +1,7 @@
 package io.murmuration.bootstrap.admin;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.Finding;
+import io.murmuration.DeclinedException;
 import io.murmuration.MembersView;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -159,31 +158,15 @@ final class GroupActions {
                         Documents.object().put("group", replica.group()).put("leader", leader));
     }
 
-    /** Unlike the status, the read never reports index 0 for a replica that is down or stalled. */
+    /** A snapshot that cannot be written is a failure of the node, not a refusal of the request. */
     private CompletionStage<ObjectNode> snapshot() {
-        return replica.readLocal(state -> true)
-                .thenCompose(applied -> {
-                    replica.requestSnapshot();
-                    return deadline.poll(() -> snapshotAtLeast(applied.index()), OptionalLong::isPresent);
-                })
-                .thenApply(index -> result().put(
-                                "index",
-                                index.orElseThrow(() -> ApiException.outcomeUnknown("The snapshot is not durable yet,"
-                                        + " and the node continues to write it. Check the status later."))));
-    }
-
-    private CompletionStage<OptionalLong> snapshotAtLeast(long index) {
-        return replica.status().thenCombine(replica.explain(), (status, explanation) -> {
-            if (status.snapshot() >= index) {
-                return OptionalLong.of(status.snapshot());
+        return replica.snapshot(deadline.remaining()).handle((index, failure) -> {
+            if (failure == null) {
+                return result().put("index", index);
             }
-            for (Finding finding : explanation.findings()) {
-                if (finding.kind() == Finding.Kind.SNAPSHOT_FAILED
-                        || status.role().equals("stopped")) {
-                    throw ApiException.failed(finding.sentence());
-                }
-            }
-            return OptionalLong.empty();
+            throw ApiException.unwrap(failure) instanceof DeclinedException failed
+                    ? ApiException.failed(String.valueOf(failed.getMessage()))
+                    : ApiException.of(failure);
         });
     }
 

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -85,11 +86,14 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     private final Long2ObjectHashMap<PendingRead> reads = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<PendingResult> queries = new Long2ObjectHashMap<>();
     private final CompletableFuture<String> stopped;
+    private final AtomicBoolean leads;
+    /** Sent to the replica, which bounds them, and may stop without having received them. */
+    private final List<SnapshotsMessage.Waiter> snapshotWaiters = new ArrayList<>();
+
     private long lastNumber;
 
     private @Nullable ReplicaRefs replica;
     private MachineActivity activity = new MachineActivity(System::nanoTime);
-    private boolean leads;
     private boolean reportsDelays;
     private String role = "recovering";
     private String why = "The replica is being started.";
@@ -107,8 +111,10 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             OutboundRoutes routes,
             ActorRef<GroupMessage> parent,
             @Nullable QueryEvaluator evaluator,
-            CompletableFuture<String> stopped) {
+            CompletableFuture<String> stopped,
+            AtomicBoolean leads) {
         super(context);
+        this.leads = leads;
         this.stopped = stopped;
         this.parent = parent;
         this.timers = timers;
@@ -145,6 +151,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
      * @param parent the group actor
      * @param evaluator answers queries from other nodes, or null on a node without a replica
      * @param stopped completed as described in {@link GatewayHandle#stopped}
+     * @param leads kept up to date for {@link GatewayHandle#leads}
      * @return the actor's behavior
      */
     public static Behavior<GatewayMessage> create(
@@ -154,9 +161,10 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             OutboundRoutes routes,
             ActorRef<GroupMessage> parent,
             @Nullable QueryEvaluator evaluator,
-            CompletableFuture<String> stopped) {
-        return FatalErrorGuard.of(Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new Gateway(context, timers, group, settings, codec, routes, parent, evaluator, stopped))));
+            CompletableFuture<String> stopped,
+            AtomicBoolean leads) {
+        return FatalErrorGuard.of(Behaviors.setup(context -> Behaviors.withTimers(timers ->
+                new Gateway(context, timers, group, settings, codec, routes, parent, evaluator, stopped, leads))));
     }
 
     // ---- messages
@@ -178,7 +186,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
                 .onMessage(GatewayMessage.ReplicaDown.class, this::onReplicaDown)
                 .onMessage(GatewayMessage.AskStatus.class, this::onAskStatus)
                 .onMessage(GatewayMessage.RequestSnapshot.class, this::onRequestSnapshot)
-                .onMessage(SnapshotsMessage.Export.class, this::onExport)
+                .onMessage(SnapshotsMessage.Waiter.class, this::onSnapshotWaiter)
                 .onMessage(GatewayMessage.Reseed.class, this::onReseed)
                 .onMessage(GatewayMessage.Close.class, this::onClose)
                 .onAnyMessage(this::drive)
@@ -259,7 +267,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         reportsDelays = false;
         long now = System.nanoTime();
         for (PendingRead read : reads.values()) {
-            if (replica == null || read.reportDelay(group, activity, leads, now)) {
+            if (replica == null || read.reportDelay(group, activity, leads.get(), now)) {
                 reportDelaysLater();
             }
         }
@@ -299,7 +307,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
 
     private Behavior<GatewayMessage> onLeaderIs(GatewayMessage.LeaderIs news) {
         if (replica != null) {
-            leads = node.equals(news.leader());
+            leads.set(node.equals(news.leader()));
             subscriptions.leaderIs(news.term(), news.leader());
         }
         return drive(news);
@@ -309,7 +317,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         replica = up.refs();
         verifier.observe(up);
         activity = up.activity();
-        leads = false;
+        leads.set(false);
         subscriptions.up(up.refs().machine());
         driver.replicaUp(up.group());
         completions.tell();
@@ -318,6 +326,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
 
     private Behavior<GatewayMessage> onReplicaDown(GatewayMessage.ReplicaDown down) {
         replica = null;
+        replicaStopped(down.why());
         verifier.observe(down);
         role = down.role();
         why = down.why();
@@ -346,13 +355,28 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         return this;
     }
 
-    private Behavior<GatewayMessage> onExport(SnapshotsMessage.Export export) {
+    private Behavior<GatewayMessage> onSnapshotWaiter(SnapshotsMessage.Waiter waiter) {
         if (replica == null) {
-            export.result().completeExceptionally(new NotAppliedException.Closed(why));
+            waiter.result().completeExceptionally(new NotAppliedException.Closed(why));
         } else {
-            replica.snapshots().tell(export);
+            snapshotWaiters.removeIf(each -> each.result().isDone());
+            snapshotWaiters.add(waiter);
+            replica.snapshots().tell(waiter);
         }
         return this;
+    }
+
+    private void replicaStopped(String reason) {
+        leads.set(false);
+        for (SnapshotsMessage.Waiter waiter : snapshotWaiters) {
+            String during = waiter instanceof SnapshotsMessage.Export
+                    ? "the backup. Retry, or take the backup on another node. "
+                    : "the snapshot. Retry when it is running again. ";
+            waiter.result()
+                    .completeExceptionally(new NotAppliedException.Closed(
+                            "The replica of group " + group + " stopped during " + during + reason));
+        }
+        snapshotWaiters.clear();
     }
 
     private Behavior<GatewayMessage> onReseed(GatewayMessage.Reseed reseed) {
@@ -362,12 +386,14 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
 
     private Behavior<GatewayMessage> onClose(GatewayMessage.Close close) {
         closeReason = close.why();
+        replicaStopped(closeReason);
         subscriptions.close(close.why());
         // If the actor stops, onStop fails the pending requests.
         return close.ends() ? Behaviors.stopped() : drive(close);
     }
 
     private Behavior<GatewayMessage> onStop() {
+        replicaStopped(closeReason);
         driver.perform(client.close(closeReason, System.nanoTime()));
         // Requests remain only if this actor failed between a decision and its effect, so their outcome is unknown.
         commands.values().forEach(pending -> completions.decided(pending, replies::interrupted));
@@ -456,7 +482,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         if (replica == null || fail.failure() == Failure.OVERLOADED || !read.isOverdue(System.nanoTime())) {
             return fail;
         }
-        String cause = read.whyLate(group, activity, leads, fail.sentence());
+        String cause = read.whyLate(group, activity, leads.get(), fail.sentence());
         return new Effect.Fail(fail.number(), fail.failure(), cause, fail.retryAfter());
     }
 

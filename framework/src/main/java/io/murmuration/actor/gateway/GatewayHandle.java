@@ -4,6 +4,7 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.model.FeatureLevel;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -14,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param stopped completed on the Gateway's thread with the reason, as a sentence, once it has stopped and failed every
  *     request that it had received. Messages still in its mailbox are never processed
  * @param featureLevel the level that this node knows to be active in the group
+ * @param leads whether the replica is running and believes that it leads
  * @param deletion the progress of the group's deletion
  * @param recorder records the group's metrics
  */
@@ -21,11 +23,12 @@ public record GatewayHandle(
         ActorRef<GatewayMessage> gateway,
         CompletionStage<String> stopped,
         IntSupplier featureLevel,
+        BooleanSupplier leads,
         DeletionProgress deletion,
         GroupRecorder recorder) {
 
     /** For a node without a replica, which does not learn the feature level. */
     public GatewayHandle(ActorRef<GatewayMessage> gateway, CompletionStage<String> stopped, GroupRecorder recorder) {
-        this(gateway, stopped, () -> FeatureLevel.BASE, new DeletionProgress(), recorder);
+        this(gateway, stopped, () -> FeatureLevel.BASE, () -> false, new DeletionProgress(), recorder);
     }
 }

@@ -210,10 +210,29 @@ public final class GatewayReplica<S> implements Replica<S> {
     }
 
     @Override
+    public CompletionStage<Long> snapshot(Duration timeout) {
+        return awaitSnapshot(timeout, true, SnapshotWait::durable);
+    }
+
+    /** The read is linearizable, so the backup has every command that was acknowledged before it began. */
+    @Override
     public CompletionStage<Backup> backup(Duration timeout) {
-        CompletionStage<Long> readIndex = read((state, index) -> index, timeout, false);
-        return InMemoryBackup.request(group, gateway, readIndex, timeout, TIMER)
-                .whenCompleteAsync((backup, failure) -> {}, CompletionDispatcher.orInline(callerExecutor));
+        return awaitSnapshot(timeout, false, SnapshotWait::backup);
+    }
+
+    /** Waits for a snapshot that includes the index of a read. */
+    private <T> CompletionStage<T> awaitSnapshot(
+            Duration timeout, boolean local, BiFunction<SnapshotWait, Long, CompletionStage<T>> request) {
+        SnapshotWait wait = new SnapshotWait(group, gateway, timeout, TIMER);
+        CompletionStage<Long> readIndex = read((state, index) -> index, timeout, local);
+        return readIndex
+                .thenCompose(index -> request.apply(wait, index))
+                .whenCompleteAsync((result, failure) -> {}, CompletionDispatcher.orInline(callerExecutor));
+    }
+
+    @Override
+    public boolean isLeader() {
+        return handle.leads().getAsBoolean();
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -77,7 +78,8 @@ public final class ClientActor {
         this.self = new Peer(settings.node(), UUID.randomUUID());
         this.logger = new DeduplicatingLogger(context.getLog(), group + "/" + settings.node());
         this.gateway = context.spawn(
-                Gateway.create(group, settings, codec, routes, context.getSelf(), null, gatewayStopped),
+                Gateway.create(
+                        group, settings, codec, routes, context.getSelf(), null, gatewayStopped, new AtomicBoolean()),
                 "gateway",
                 DispatcherSelector.fromConfig(settings.dispatcher()));
         context.watch(gateway);

@@ -30,6 +30,7 @@ import io.murmuration.core.model.StoreRecord;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -97,9 +98,11 @@ public final class GroupActor implements ReplicaActors.Supervisor {
         return Behaviors.setup(actor -> Behaviors.withTimers(timers -> {
             actor.setLoggerName(GroupActor.class);
             CompletableFuture<String> gatewayStopped = new CompletableFuture<>();
+            AtomicBoolean leads = new AtomicBoolean();
             QueryEvaluator queries = new QueryEvaluator(group.name(), group.machine());
             ActorRef<GatewayMessage> gateway = actor.spawn(
-                    Gateway.create(group.name(), settings, codec, routes, actor.getSelf(), queries, gatewayStopped),
+                    Gateway.create(
+                            group.name(), settings, codec, routes, actor.getSelf(), queries, gatewayStopped, leads),
                     "gateway",
                     DispatcherSelector.sameAsParent());
             actor.watch(gateway);
@@ -110,8 +113,8 @@ public final class GroupActor implements ReplicaActors.Supervisor {
                     new GroupContext(actor, timers, group, settings, codec, routes, inbound, gateway, logger, recorder),
                     mode,
                     deletion);
-            started.complete(
-                    new GatewayHandle(gateway, gatewayStopped, supervisor.featureLevel::get, deletion, recorder));
+            started.complete(new GatewayHandle(
+                    gateway, gatewayStopped, supervisor.featureLevel::get, leads::get, deletion, recorder));
             return supervisor.begin();
         }));
     }

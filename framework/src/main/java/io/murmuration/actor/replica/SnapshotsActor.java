@@ -122,7 +122,7 @@ public final class SnapshotsActor {
         private boolean storeKnown;
         private @Nullable Held newest;
         private @Nullable SnapshotsDriver driver;
-        private @Nullable SnapshotExports exports;
+        private @Nullable SnapshotWaiters waiters;
         /** During a reseed, the actor to notify once another node's snapshot has replaced the stored ones. */
         private @Nullable ActorRef<GroupMessage> reseedReplyTo;
 
@@ -183,11 +183,12 @@ public final class SnapshotsActor {
                     .match(LoadSnapshotFailed.class, result -> guarded(() -> loads.failed(result.cause())))
                     .match(
                             SaveSnapshotSuccess.class,
-                            saved -> guarded(() -> saved(saved.metadata().sequenceNr())))
+                            saved -> guarded(
+                                    () -> running().saved(saved.metadata().sequenceNr())))
                     .match(
                             SaveSnapshotFailure.class,
-                            saved -> guarded(
-                                    () -> saveFailed(saved.metadata().sequenceNr(), String.valueOf(saved.cause()))))
+                            saved -> guarded(() ->
+                                    running().saveFailed(saved.metadata().sequenceNr(), String.valueOf(saved.cause()))))
                     .match(
                             DeleteSnapshotSuccess.class,
                             result -> guarded(() -> deleted(result.metadata().sequenceNr(), null)))
@@ -209,8 +210,9 @@ public final class SnapshotsActor {
                 begin(refs);
             } else if (message instanceof SnapshotsMessage.AskStatus ask) {
                 ask.replyTo().tell(started == null ? new StatusPart.OfSnapshots(SnapshotsView.NONE) : started.status());
-            } else if (message instanceof SnapshotsMessage.Export export) {
-                exports().request(export);
+            } else if (message instanceof SnapshotsMessage.Waiter waiter) {
+                Objects.requireNonNull(waiters, "The gateway learns of this actor only after it has started.")
+                        .add(waiter);
             } else if (started != null) {
                 if (message instanceof SnapshotsMessage.Installed installed) {
                     replaced(installed.index());
@@ -233,7 +235,7 @@ public final class SnapshotsActor {
                                         SnapshotsMessage.Wake.class, new SnapshotsMessage.Wake(), delay));
                 driver = new SnapshotsDriver(
                         context.replica(), new Snapshots(context.self(), settings, newest), host, this);
-                exports = new SnapshotExports(context, driver, this::read);
+                waiters = new SnapshotWaiters(context, driver, this::read);
             }
         }
 
@@ -317,12 +319,7 @@ public final class SnapshotsActor {
                         Bytes encoded = coder.toBytes(effect.image());
                         return () -> running().encoded(effect, encoded.bytes(), encoded.checksum());
                     },
-                    why -> () -> encodingFailed(effect, why.replaceFirst("\\.$", "")));
-        }
-
-        private void encodingFailed(Effect.Encode effect, String why) {
-            running().encodingFailed(effect, why);
-            exports().failed(effect.last().index(), why);
+                    why -> () -> running().encodingFailed(effect, why.replaceFirst("\\.$", "")));
         }
 
         @Override
@@ -343,16 +340,6 @@ public final class SnapshotsActor {
             }
             savingAt = effect.last().index();
             saveSnapshot(effect.bytes().arrays().toArray(byte[][]::new));
-        }
-
-        private void saved(long index) {
-            running().saved(index);
-            exports().serve();
-        }
-
-        private void saveFailed(long index, String why) {
-            running().saveFailed(index, why);
-            exports().failed(index, "it could not be saved (" + why + "); check this node's disk");
         }
 
         @Override
@@ -390,18 +377,6 @@ public final class SnapshotsActor {
             return Objects.requireNonNull(driver, "Only a running driver starts work.");
         }
 
-        private SnapshotExports exports() {
-            return Objects.requireNonNull(exports, "The gateway learns of this actor only after it has started.");
-        }
-
-        @Override
-        public void aroundPostStop() {
-            if (exports != null) {
-                exports.close();
-            }
-            super.aroundPostStop();
-        }
-
         @Override
         public void onRecoveryFailure(Throwable cause, Option<Object> event) {
             fail("Recovery of " + persistenceId() + " from the journal failed.", cause);
@@ -411,6 +386,9 @@ public final class SnapshotsActor {
         private void guarded(Runnable action) {
             try {
                 errorGuard.run(action);
+                if (waiters != null) {
+                    errorGuard.run(waiters::serve);
+                }
             } catch (FoldFailed tooOld) {
                 fail(String.valueOf(tooOld.getMessage()), tooOld);
             } catch (RuntimeException e) {

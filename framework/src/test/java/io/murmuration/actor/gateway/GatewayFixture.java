@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -181,7 +182,8 @@ public final class GatewayFixture {
                         new ProbeRoutes(logs, gateways, places),
                         kit.createTestProbe(GroupMessage.class).ref(),
                         new QueryEvaluator("bank", MACHINE),
-                        stopped),
+                        stopped,
+                        new AtomicBoolean()),
                 DispatcherSelector.fromConfig("murmuration.loops"));
         replica = another();
     }
