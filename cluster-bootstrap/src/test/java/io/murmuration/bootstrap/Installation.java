@@ -2,6 +2,8 @@ package io.murmuration.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.murmuration.Finding;
 import io.murmuration.Group;
 import io.murmuration.Murmuration;
@@ -57,6 +59,10 @@ final class Installation implements AutoCloseable {
 
     /** Starts a node without a group. Without seed nodes it joins no Pekko cluster, and so stops at once. */
     Murmuration boot(String node, String... options) {
+        return boot(node, ConfigFactory.empty(), options);
+    }
+
+    Murmuration boot(String node, Config application, String... options) {
         List<String> all = new ArrayList<>(List.of(
                 "--node",
                 node,
@@ -74,7 +80,9 @@ final class Installation implements AutoCloseable {
         systems.put(
                 node,
                 ActorSystem.create(
-                        Behaviors.empty(), MurmurationNode.SYSTEM, NodeConfig.load(all.toArray(String[]::new))));
+                        Behaviors.empty(),
+                        MurmurationNode.SYSTEM,
+                        application.withFallback(NodeConfig.load(all.toArray(String[]::new)))));
         return on(node);
     }
 

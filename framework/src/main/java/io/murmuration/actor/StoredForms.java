@@ -23,6 +23,7 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes stored journal records, snapshot headers and commands without a running group, for tools that inspect a
@@ -149,18 +150,29 @@ public final class StoredForms {
     private CborMapping formOf(String manifest) throws ClassNotFoundException {
         CborMapping form = forms.get(manifest);
         if (form == null) {
-            form = cbor.form(cbor.mapper().getTypeFactory().constructType(classOf(manifest)));
+            form = cbor.migrations().resolve(manifest, name -> find(name) != null, this::commandForm);
+            if (form == null) {
+                throw new ClassNotFoundException(manifest);
+            }
             forms.put(manifest, form);
         }
         return form;
     }
 
-    /** Loads the class without initializing it, so none of its code runs before it is known to be a command. */
-    private Class<?> classOf(String manifest) throws ClassNotFoundException {
-        Class<?> type = Class.forName(manifest, false, loader);
-        if (!Command.class.isAssignableFrom(type)) {
-            throw new CodecException(manifest + " is not a Command, so it is not decoded.", null);
+    private @Nullable CborMapping commandForm(String name) {
+        Class<?> type = find(name);
+        if (type != null && !Command.class.isAssignableFrom(type)) {
+            throw new CodecException(name + " is not a Command, so it is not decoded.", null);
         }
-        return type;
+        return type == null ? null : cbor.form(cbor.mapper().constructType(type));
+    }
+
+    /** Loads the class without initializing it, so none of its code runs before it is known to be a command. */
+    private @Nullable Class<?> find(String name) {
+        try {
+            return Class.forName(name, false, loader);
+        } catch (ClassNotFoundException absent) {
+            return null;
+        }
     }
 }

@@ -35,9 +35,12 @@ public final class CborMapping {
 
     private final boolean orderMayVary;
 
+    /** Has {@link MigrationModule}, if any migration is configured. */
+    private final ObjectMapper migrating;
+
     /** Opens the same bytes as often as needed. */
     @FunctionalInterface
-    private interface Source {
+    interface Source {
         JsonParser open() throws IOException;
     }
 
@@ -47,11 +50,19 @@ public final class CborMapping {
      * @param plain the application's mapper
      * @param tagged that mapper with {@link TaggedEncodingModule}
      * @param sorting that mapper with {@link SortedModule} as well
+     * @param migrating the tagged mapper with {@link MigrationModule}
      */
-    CborMapping(JavaType type, ObjectMapper plain, ObjectMapper tagged, ObjectMapper sorting) {
+    CborMapping(
+            JavaType type,
+            String manifest,
+            ObjectMapper plain,
+            ObjectMapper tagged,
+            ObjectMapper sorting,
+            ObjectMapper migrating) {
         this.type = type;
         // Interned like the manifests that are read, so that a lookup compares no characters.
-        manifest = type.toCanonical().intern();
+        this.manifest = manifest.intern();
+        this.migrating = migrating;
         ObjectWriter writer = tagged.writerFor(type);
         for (WriteMode mode : WriteMode.values()) {
             // Only replies need the sorting writer, so it resolves its serializers on first use.
@@ -66,6 +77,25 @@ public final class CborMapping {
         plainReader = PlainRecordReader.of(tagged, type);
         plainWriter = PlainRecordWriter.of(tagged, type);
         orderMayVary = IterationOrder.mayVary(plain, type);
+    }
+
+    private CborMapping(CborMapping current, Map<String, Migration.Step> steps) {
+        type = current.type;
+        manifest = current.manifest;
+        migrating = current.migrating;
+        writers.putAll(current.writers);
+        reader = migrating
+                .readerFor(type)
+                .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .withAttribute(MigrationModule.Steps.class, new MigrationModule.Steps(Map.copyOf(steps)));
+        plainReader = null;
+        plainWriter = current.plainWriter;
+        orderMayVary = current.orderMayVary;
+    }
+
+    /** A mapping that runs these migrations when it reads. */
+    CborMapping migrating(Map<String, Migration.Step> steps) {
+        return steps.isEmpty() ? this : new CborMapping(this, steps);
     }
 
     public JavaType type() {
@@ -140,7 +170,7 @@ public final class CborMapping {
         return value;
     }
 
-    private void requireUnchanged(Object value, ConversionTracker conversions, Source source) throws IOException {
+    void requireUnchanged(Object value, ConversionTracker conversions, Source source) throws IOException {
         Map<String, Long> stored;
         try (JsonParser in = source.open()) {
             stored = conversions.checksums(in);
@@ -163,6 +193,7 @@ public final class CborMapping {
             }
         }
         throw new NotSerializableException(
-                change + " Restore the former type of that component, and add a new component or command beside it.");
+                change + " Restore the former type of that component, and add a new component or command beside it,"
+                        + " or convert it with a migration.");
     }
 }

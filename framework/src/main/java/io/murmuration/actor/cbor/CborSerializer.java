@@ -3,6 +3,9 @@ package io.murmuration.actor.cbor;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.murmuration.core.model.Codec;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.UncheckedIOException;
@@ -15,6 +18,7 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
+import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
@@ -31,7 +35,16 @@ public class CborSerializer extends SerializerWithStringManifest {
     private final ObjectMapper plain;
     private final ObjectMapper mapper;
     private final ObjectMapper sorting;
+    private final ObjectMapper migrating;
     private final RoundTrip roundTrip;
+    private final ClassLoader loader;
+    private final Aliases aliases;
+    private final Migrations migrations;
+
+    /** Reported when a group starts, because a tool without the application's classes must still read its journal. */
+    private final @Nullable IllegalArgumentException misconfigured;
+
+    /** By the canonical Java name of the type. */
     private final Map<String, CborMapping> allowed = new ConcurrentHashMap<>();
 
     /**
@@ -39,13 +52,36 @@ public class CborSerializer extends SerializerWithStringManifest {
      *
      * @param system provides the mapper's configuration
      */
+    @SuppressWarnings("this-escape") // the module creates mappings only when it reads
     protected CborSerializer(ExtendedActorSystem system) {
+        Aliases configuredAliases = Aliases.NONE;
+        Migrations configuredMigrations = Migrations.NONE;
+        IllegalArgumentException problem = null;
+        try {
+            Config config = system.settings().config();
+            configuredAliases = Aliases.of(config.getObject(Aliases.PATH));
+            configuredMigrations = Migrations.of(config.getObject(Migrations.PATH), configuredAliases, system);
+        } catch (IllegalArgumentException | ConfigException e) {
+            problem = new IllegalArgumentException(e.getMessage(), e);
+        }
+        this.loader = system.dynamicAccess().classLoader();
+        this.aliases = configuredAliases;
+        this.migrations = configuredMigrations;
+        this.misconfigured = problem;
         this.plain = JacksonObjectMapperProvider.get(system)
                 .create(NAME, Optional.of(new CBORFactory()))
-                .registerModule(new SealedTypesModule());
+                .registerModule(new SealedTypesModule(aliases))
+                .registerModule(new AliasModule(aliases))
+                .registerModule(ReleasedRecords.module());
         this.mapper = plain.copy().registerModule(new TaggedEncodingModule(plain));
         // The module that is registered last wraps a serializer first, and sorting must be outermost.
         this.sorting = plain.copy().registerModule(new SortedModule()).registerModule(new TaggedEncodingModule(plain));
+        // Likewise, a migration must run before the checks of the tagged encoding.
+        this.migrating = migrations.all().isEmpty()
+                ? mapper
+                : plain.copy()
+                        .registerModule(new MigrationModule(mapper, this::form))
+                        .registerModule(new TaggedEncodingModule(plain));
         this.roundTrip = new RoundTrip(mapper);
     }
 
@@ -75,6 +111,28 @@ public class CborSerializer extends SerializerWithStringManifest {
         return plain;
     }
 
+    public Aliases aliases() {
+        return aliases;
+    }
+
+    public Migrations migrations() {
+        return migrations;
+    }
+
+    /**
+     * Checks the configured aliases and migrations.
+     *
+     * @param classes the classes that the values of a group may contain
+     * @throws IllegalArgumentException if an entry is invalid
+     */
+    public void checkEvolution(Collection<Class<?>> classes) {
+        if (misconfigured != null) {
+            throw new IllegalArgumentException(misconfigured.getMessage(), misconfigured);
+        }
+        aliases.check(loader, classes);
+        migrations.check(loader, type -> MigrationModule.intercepts(migrating, type));
+    }
+
     public RoundTrip roundTrip() {
         return roundTrip;
     }
@@ -86,7 +144,7 @@ public class CborSerializer extends SerializerWithStringManifest {
      * @return its mapping
      */
     public CborMapping form(JavaType type) {
-        return new CborMapping(type, plain, mapper, sorting);
+        return new CborMapping(type, migrations.manifestOf(type), plain, mapper, sorting, migrating);
     }
 
     /**
@@ -95,7 +153,7 @@ public class CborSerializer extends SerializerWithStringManifest {
      * @param forms the mappings of the types
      */
     public void allow(Collection<CborMapping> forms) {
-        forms.forEach(form -> allowed.put(form.manifest(), form));
+        forms.forEach(form -> allowed.put(form.type().toCanonical(), form));
     }
 
     @Override
@@ -105,7 +163,9 @@ public class CborSerializer extends SerializerWithStringManifest {
 
     @Override
     public String manifest(Object value) {
-        return SealedTypes.classOf(value).getName();
+        String name = SealedTypes.classOf(value).getName();
+        CborMapping form = allowed.get(name);
+        return form == null ? name : form.manifest();
     }
 
     @Override
@@ -133,6 +193,13 @@ public class CborSerializer extends SerializerWithStringManifest {
 
     private CborMapping allowed(String manifest) throws NotSerializableException {
         CborMapping form = allowed.get(manifest);
+        if (form == null || !form.manifest().equals(manifest)) {
+            try {
+                form = migrations.resolve(manifest, allowed::containsKey, allowed::get);
+            } catch (Codec.CodecException e) {
+                throw new NotSerializableException(e.getMessage());
+            }
+        }
         if (form == null) {
             throw new NotSerializableException(NAME + " accepts only the commands, replies and states of groups that"
                     + " were started on this node; " + manifest + " is not one of them.");

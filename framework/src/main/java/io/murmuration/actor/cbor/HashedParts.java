@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.ser.std.JsonValueSerializer;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,20 +23,20 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which parts of an object {@link ValueHasher} reads. A record or bean is read field by field. A class with its
  * own serializer is represented by that serializer's output, unless it may hold a map or set, whose order would show in
- * the output; then its fields are read too. Caches one layout per type of the state. Not thread-safe.
+ * the output; then its fields are read too. Names are the stored ones. Caches one layout per type. Thread-safe.
  */
 public final class HashedParts {
     private static final JavaType UNKNOWN = TypeFactory.unknownType();
@@ -43,7 +45,9 @@ public final class HashedParts {
             List.of(Map.class, Map.Entry.class, Collection.class, scala.collection.Iterable.class);
 
     private final ObjectMapper mapper;
-    private final Map<Key, Layout> layouts = new HashMap<>();
+    private final Map<Key, Layout> layouts = new ConcurrentHashMap<>();
+    private final Aliases aliases;
+    private final Map<Class<?>, String> names = new ConcurrentHashMap<>();
 
     record Part(String name, JavaType type, Function<Object, @Nullable Object> getter) {}
 
@@ -58,8 +62,36 @@ public final class HashedParts {
 
     private record Key(JavaType declared, Class<?> type) {}
 
-    public HashedParts(ObjectMapper mapper) {
+    public HashedParts(ObjectMapper mapper, Aliases aliases) {
         this.mapper = mapper;
+        this.aliases = aliases;
+    }
+
+    String nameOf(Class<?> type) {
+        return aliases.isEmpty() ? type.getName() : names.computeIfAbsent(type, aliases::stored);
+    }
+
+    String nameOf(Enum<?> constant) {
+        return aliases.stored(constant.getDeclaringClass(), constant.name());
+    }
+
+    /** The stored names of the fields of a class, sorted. */
+    public List<String> fieldNames(Class<?> type) {
+        return fieldsOf(mapper.constructType(type)).stream().map(Part::name).toList();
+    }
+
+    /** Whether the application's code writes a class or one of its fields, in place of Jackson. */
+    public boolean hasOwnSerializer(Class<?> type) {
+        if (Modifier.isAbstract(type.getModifiers())) {
+            return false;
+        }
+        JsonSerializer<?> serializer = serializerOf(type);
+        return serializer instanceof JsonValueSerializer
+                || (serializer != null
+                        && !TaggedValues.isJacksons(serializer)
+                        && !(serializer instanceof ContainerWriter))
+                || InstanceFields.of(type).readable().stream()
+                        .anyMatch(field -> field.isAnnotationPresent(JsonSerialize.class));
     }
 
     /** Whether a serializer's output for this class may depend on the order of a hash collection. */
@@ -102,7 +134,7 @@ public final class HashedParts {
         boolean own =
                 isProtobuf(raw) || (serializer != null && bean == null && !(serializer instanceof UnknownSerializer));
         // A serializer may restore an equal value of another class, except in a sealed type.
-        String name = own && SealedTypes.familiesOf(raw).isEmpty() ? "" : raw.getName();
+        String name = own && SealedTypes.familiesOf(raw).isEmpty() ? "" : nameOf(raw);
         // The getters of a JDK class show all of its contents only if it is a value class.
         boolean jdk = InstanceFields.isJdk(raw);
         if (own ? jdk || !mayHoldHashOrder(raw) : jdk && bean != null && RoundTrip.declares(raw, "equals")) {
@@ -156,9 +188,12 @@ public final class HashedParts {
     List<Part> fieldsOf(JavaType type) {
         return InstanceFields.of(type.getRawClass()).readable().stream()
                 .filter(field -> !Modifier.isTransient(field.getModifiers()) && !field.isSynthetic())
-                .sorted(Comparator.comparing(Field::getName))
-                .map(field ->
-                        new Part(field.getName(), typeOf(field, type), owner -> InstanceFields.read(field, owner)))
+                .filter(field -> ReleasedRecords.isStored(field.getDeclaringClass(), field.getName()))
+                .map(field -> new Part(
+                        aliases.stored(field.getDeclaringClass(), field.getName()),
+                        typeOf(field, type),
+                        owner -> InstanceFields.read(field, owner)))
+                .sorted(Comparator.comparing(Part::name))
                 .toList();
     }
 

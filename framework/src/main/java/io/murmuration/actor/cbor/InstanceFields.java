@@ -23,7 +23,7 @@ public final class InstanceFields {
     private InstanceFields(Class<?> type) {
         for (Class<?> at = type; at != null; at = at.getSuperclass()) {
             for (Field field : at.getDeclaredFields()) {
-                if (Modifier.isStatic(field.getModifiers())) {
+                if (Modifier.isStatic(field.getModifiers()) || ReleasedRecords.mayBeLost(at, field.getName())) {
                     continue;
                 }
                 if (isJdk(at) || !field.trySetAccessible()) {

@@ -28,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  * loaded. The application's {@code @JsonTypeInfo} and {@code @JsonSubTypes} take precedence.
  */
 final class SealedTypesModule extends Module {
+    private final Aliases aliases;
+
+    SealedTypesModule(Aliases aliases) {
+        this.aliases = aliases;
+    }
+
     @Override
     public String getModuleName() {
         return "murmuration-sealed-types";
@@ -40,7 +46,7 @@ final class SealedTypesModule extends Module {
 
     @Override
     public void setupModule(SetupContext context) {
-        context.appendAnnotationIntrospector(new Permits());
+        context.appendAnnotationIntrospector(new Permits(aliases));
         context.insertAnnotationIntrospector(new Absent());
         context.addSerializers(new PolymorphicOptionals());
     }
@@ -74,6 +80,12 @@ final class SealedTypesModule extends Module {
     private static final class Permits extends NopAnnotationIntrospector {
         private static final long serialVersionUID = 1L;
 
+        private final transient Aliases aliases;
+
+        Permits(Aliases aliases) {
+            this.aliases = aliases;
+        }
+
         @Override
         public @Nullable TypeResolverBuilder<?> findTypeResolver(
                 MapperConfig<?> config, AnnotatedClass annotated, JavaType type) {
@@ -92,7 +104,8 @@ final class SealedTypesModule extends Module {
                 return null;
             }
             return SealedTypes.members(type).stream()
-                    .map(member -> new NamedType(member, SealedTypes.name(member)))
+                    .map(member ->
+                            new NamedType(member, aliases.memberNames(member).get(0)))
                     .toList();
         }
 
@@ -102,7 +115,7 @@ final class SealedTypesModule extends Module {
             boolean ours = !annotated.hasAnnotation(JsonTypeInfo.class)
                     && (SealedTypes.isFamily(type)
                             || !SealedTypes.familiesOf(type).isEmpty());
-            return ours ? SealedTypes.name(type) : null;
+            return ours ? aliases.memberNames(type).get(0) : null;
         }
     }
 }

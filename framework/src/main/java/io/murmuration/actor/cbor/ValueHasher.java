@@ -54,6 +54,9 @@ public final class ValueHasher {
 
     private final HashedParts parts;
     private final BooleanSupplier cancelled;
+
+    /** Whether order counts where it does for {@code equals}, instead of where a snapshot preserves it. */
+    private final boolean asEquals;
     /** Unused digests. There is one for each level of nested unordered collections. */
     private final Deque<Digest> spare = new ArrayDeque<>();
 
@@ -63,7 +66,8 @@ public final class ValueHasher {
     private final Deque<Consumer<Digest>> identifiedLeft = new ArrayDeque<>();
     private boolean inReference;
 
-    private ValueHasher(HashedParts parts, BooleanSupplier cancelled) {
+    private ValueHasher(HashedParts parts, BooleanSupplier cancelled, boolean asEquals) {
+        this.asEquals = asEquals;
         this.parts = parts;
         this.cancelled = cancelled;
     }
@@ -75,8 +79,19 @@ public final class ValueHasher {
      * @throws IllegalArgumentException if a part of the value cannot be read
      */
     public static byte[] hash(Object value, JavaType declared, HashedParts parts, BooleanSupplier cancelled) {
-        ValueHasher hasher = new ValueHasher(parts, cancelled);
-        Digest out = new Digest();
+        return hash(new ValueHasher(parts, cancelled, false), value, declared, new Digest());
+    }
+
+    /**
+     * Hashes a name and a value, in which the order of lists and queues counts, and that of sets and maps does not.
+     *
+     * @throws IllegalArgumentException if a part of the value cannot be read
+     */
+    public static byte[] hashAsEquals(String name, Object value, JavaType declared, HashedParts parts) {
+        return hash(new ValueHasher(parts, () -> false, true), value, declared, new Digest().text(name));
+    }
+
+    private static byte[] hash(ValueHasher hasher, Object value, JavaType declared, Digest out) {
         // A state with its own serializer has no declared type, but that serializer restores its class.
         boolean subclass = declared.isJavaLangObject() && ContainerComparison.extendsJdkContainer(value.getClass());
         hasher.value(value, subclass ? TypeFactory.defaultInstance().constructType(value.getClass()) : declared, out);
@@ -99,7 +114,7 @@ public final class ValueHasher {
         }
     }
 
-    private static boolean scalar(Object value, Digest out) {
+    private boolean scalar(Object value, Digest out) {
         if (value instanceof String text) {
             out.octet(TEXT).text(text);
         } else if (value instanceof Long
@@ -111,7 +126,7 @@ public final class ValueHasher {
             out.octet(FRACTION).number(Double.doubleToLongBits(((Number) value).doubleValue()));
         } else if (value instanceof Enum<?> constant) {
             // Two enums of one sealed type may have a constant of the same name.
-            out.octet(OBJECT).text(constant.getDeclaringClass().getName()).text(constant.name());
+            out.octet(OBJECT).text(parts.nameOf(constant.getDeclaringClass())).text(parts.nameOf(constant));
         } else if (value instanceof byte[] bytes) {
             out.octet(BYTES).bytes(bytes);
         } else if (value instanceof Boolean
@@ -176,7 +191,12 @@ public final class ValueHasher {
         return true;
     }
 
-    private static boolean isOrdered(Object container, int size, JavaType declared) {
+    private boolean isOrdered(Object container, int size, JavaType declared) {
+        if (asEquals) {
+            return container instanceof List
+                    || (!(container instanceof Set || container instanceof Map)
+                            && ContainerOrder.of(container).defined());
+        }
         // A snapshot restores a list in place of a view of a hash collection.
         if (size < 2 || declared.hasRawClass(Collection.class) || declared.hasRawClass(Iterable.class)) {
             return false;
@@ -244,7 +264,9 @@ public final class ValueHasher {
     private void fields(Object owner, List<HashedParts.Part> fields, Digest out) {
         for (HashedParts.Part field : fields) {
             Object part = field.getter().apply(owner);
-            if (!RoundTrip.isEmptyOptional(part)) {
+            // A command's null Optional is decoded as empty.
+            boolean absent = asEquals && part == null && field.type().isReferenceType();
+            if (!absent && !RoundTrip.isEmptyOptional(part)) {
                 value(part, field.type(), out.octet(PRESENT).text(field.name()));
             }
         }

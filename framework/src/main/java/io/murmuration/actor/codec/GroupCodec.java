@@ -1,9 +1,12 @@
 package io.murmuration.actor.codec;
 
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import com.typesafe.config.Config;
 import io.murmuration.Group;
+import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.BlocksInput;
 import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
@@ -11,6 +14,7 @@ import io.murmuration.actor.cbor.CborTags;
 import io.murmuration.actor.cbor.Difference;
 import io.murmuration.actor.cbor.EscapingGenerator;
 import io.murmuration.actor.cbor.HashedParts;
+import io.murmuration.actor.cbor.Migrations;
 import io.murmuration.actor.cbor.Mutability;
 import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.actor.cbor.ValueHasher;
@@ -33,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serializer;
@@ -59,6 +64,8 @@ public class GroupCodec implements Codec {
     private static final String ACTIVATE =
             "upgrade all members and let them activate feature level 1, which preserves more values";
 
+    private static final String SHARED_MIGRATIONS = "pekko.serialization.jackson.migrations";
+
     private static final Logger LOG = LoggerFactory.getLogger(GroupCodec.class);
 
     private final Serialization serialization;
@@ -66,13 +73,14 @@ public class GroupCodec implements Codec {
     private final CborSerializer cbor;
     private final Map<Class<?>, CborMapping> byClass = new HashMap<>();
     private final Map<JavaType, CborMapping> byDeclaration = new HashMap<>();
-    private final Map<String, CborMapping> byManifest = new HashMap<>();
+    private final Manifests manifests;
+    private final Fingerprints fingerprints;
     private final List<Class<?>> bound = new ArrayList<>();
     private final Set<Integer> serializers = new HashSet<>();
     private final Map<Class<?>, ValueEncoder> encoders = new ConcurrentHashMap<>();
     private final long replyShape;
     private final long actionShape;
-    private final Set<String> typeParts;
+    private final TypeParts typeParts;
     private final StateTypes stateTypes;
     /** Encodes strings that Pekko's string serializer would alter. Null if no reply or state is a bare string. */
     private final @Nullable CborMapping escapedText;
@@ -83,8 +91,6 @@ public class GroupCodec implements Codec {
         this.cbor = cbor;
         types.exact().keySet().forEach(type -> byClass.put(type.getRawClass(), cbor.form(type)));
         types.declared().keySet().forEach(type -> byDeclaration.put(type, cbor.form(type)));
-        byClass.values().forEach(form -> byManifest.put(form.manifest(), form));
-        byDeclaration.values().forEach(form -> byManifest.put(form.manifest(), form));
         for (JavaType type : types.bound().keySet()) {
             Serializer serializer = bindings.of(type.getRawClass());
             if (serializer != null) {
@@ -92,10 +98,12 @@ public class GroupCodec implements Codec {
                 serializers.add(serializer.identifier());
             }
         }
-        replyShape = new ReplyShape(cbor.mapper(), types).hash();
-        actionShape = new ReplyShape(cbor.mapper(), types, types.actions()).hash();
-        typeParts = TypeParts.declaredBy(walked.classes());
         stateTypes = new StateTypes(cbor.mapper().getTypeFactory(), walked.classes());
+        manifests = new Manifests(cbor, forms(), types.classes(), stateTypes);
+        fingerprints = new Fingerprints(cbor, types);
+        replyShape = new ReplyShape(cbor, types).hash();
+        actionShape = new ReplyShape(cbor, types, types.actions()).hash() ^ fingerprints.actionShape();
+        typeParts = new TypeParts(cbor, walked.classes());
         escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
     }
 
@@ -106,7 +114,8 @@ public class GroupCodec implements Codec {
         cbor = other.cbor;
         byClass.putAll(other.byClass);
         byDeclaration.putAll(other.byDeclaration);
-        byManifest.putAll(other.byManifest);
+        manifests = other.manifests;
+        fingerprints = other.fingerprints;
         bound.addAll(other.bound);
         serializers.addAll(other.serializers);
         replyShape = other.replyShape;
@@ -129,6 +138,8 @@ public class GroupCodec implements Codec {
     public static Codec forGroup(ActorSystem<?> system, Group<?> group) {
         return checked(system, "The group \"" + group.name() + "\" cannot be started: ", (factory, bindings, cbor) -> {
             GroupTypes types = GroupTypes.of(group.machine(), factory, bindings);
+            cbor.checkEvolution(types.classes());
+            warnOfIgnoredMigrations(system, group.name(), types);
             TypeWalk walked = TypeWalk.over(types, cbor);
             GroupCodec codec = new GroupCodec(bindings, cbor, types, walked);
             TypeCheck check = new TypeCheck(group.name(), types, codec::copyUnchecked, cbor);
@@ -156,6 +167,7 @@ public class GroupCodec implements Codec {
         return checked(
                 system, "A client of the group \"" + group + "\" cannot be created: ", (factory, bindings, cbor) -> {
                     GroupTypes types = GroupTypes.ofClient(commands, queries, factory, bindings);
+                    cbor.checkEvolution(types.classes());
                     TypeWalk walked = TypeWalk.over(types, cbor);
                     GroupCodec codec = new GroupCodec(bindings, cbor, types, walked);
                     new TypeCheck(group, types, codec::copyUnchecked, cbor).run(walked);
@@ -174,10 +186,32 @@ public class GroupCodec implements Codec {
         CborSerializer cbor = CborSerializer.of(bindings.serialization());
         try {
             GroupCodec codec = codecFactory.make(cbor.mapper().getTypeFactory(), bindings, cbor);
-            cbor.allow(codec.byManifest.values());
+            cbor.allow(codec.forms());
             return codec;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | CodecException e) {
             throw new IllegalArgumentException(errorPrefix + e.getMessage(), e);
+        }
+    }
+
+    private List<CborMapping> forms() {
+        return Stream.concat(byClass.values().stream(), byDeclaration.values().stream())
+                .toList();
+    }
+
+    /** Pekko's shared migrations count other versions: data that was stored here without one may be of any of them. */
+    private static void warnOfIgnoredMigrations(ActorSystem<?> system, String group, GroupTypes types) {
+        Config config = system.settings().config();
+        Set<String> shared = config.getObject(SHARED_MIGRATIONS).keySet();
+        for (Class<?> type : shared.isEmpty() ? Set.<Class<?>>of() : types.classes()) {
+            if (shared.contains(type.getName())
+                    && !config.getObject(Migrations.PATH).containsKey(type.getName())) {
+                LOG.warn(
+                        "[{}] ignored a migration in {} (the group's data uses only those in {}) type={}",
+                        group,
+                        SHARED_MIGRATIONS,
+                        Migrations.PATH,
+                        type.getName());
+            }
         }
     }
 
@@ -271,26 +305,27 @@ public class GroupCodec implements Codec {
     @Override
     public boolean knows(Encoded command) {
         return command.serializer() == CborSerializer.IDENTIFIER
-                ? byManifest.containsKey(typeOf(command.manifest()))
+                ? manifests.canRead(typeOf(command.manifest()))
                 : serializers.contains(command.serializer());
     }
 
     @Override
     public Set<String> types() {
-        return Set.copyOf(byManifest.keySet());
+        return manifests.announced();
     }
 
     @Override
     public Set<String> typeParts() {
-        return typeParts;
+        return typeParts.declared();
     }
 
     @Override
     public Set<String> partsOf(Encoded command) {
-        Set<String> parts = new HashSet<>(Set.of(typeOf(command.manifest())));
-        if (command.serializer() == CborSerializer.IDENTIFIER) {
-            TypeParts.collect(decode(command), parts);
+        if (command.serializer() != CborSerializer.IDENTIFIER) {
+            return Set.of(typeOf(command.manifest()));
         }
+        Set<String> parts = Manifests.needed(typeOf(command.manifest()));
+        typeParts.collect(decode(command), parts);
         return parts;
     }
 
@@ -340,7 +375,7 @@ public class GroupCodec implements Codec {
             return Optional.empty();
         }
         return Optional.ofNullable(stateTypes.infer(state))
-                .filter(type -> !type.toCanonical().equals(tried.form().manifest()))
+                .filter(type -> !type.toCanonical().equals(tried.form().type().toCanonical()))
                 .map(type -> verified(new CborEncoder(cbor.form(type), cbor.roundTrip()), state, bytesMax, true));
     }
 
@@ -385,11 +420,16 @@ public class GroupCodec implements Codec {
         }
     }
 
-    /** Canonicalizes only {@code murmuration-cbor} output. The bytes of a custom serializer are returned unchanged. */
+    /** The bytes of a custom serializer are returned unchanged, unless those of an action could show hash order. */
     @Override
     public byte[] canonical(Object value, Encoded encoded) {
-        CborMapping form =
-                encoded.serializer() == CborSerializer.IDENTIFIER ? byManifest.get(encoded.manifest()) : null;
+        byte[] contents = fingerprints.ofAction(value);
+        if (contents != null) {
+            return contents;
+        }
+        CborMapping form = encoded.serializer() == CborSerializer.IDENTIFIER
+                ? manifests.writing(typeOf(encoded.manifest()))
+                : null;
         if (form == null) {
             return encoded.bytes();
         }
@@ -405,7 +445,7 @@ public class GroupCodec implements Codec {
     @Override
     public byte[] hashState(Object state, BooleanSupplier cancelled) {
         ValueEncoder encoder = encoder(state, true);
-        HashedParts parts = new HashedParts(cbor.mapper());
+        HashedParts parts = new HashedParts(cbor.mapper(), cbor.aliases());
         try {
             if (encoder instanceof BoundEncoder own && !parts.mayHoldHashOrder(state.getClass())) {
                 return new Digest()
@@ -435,8 +475,11 @@ public class GroupCodec implements Codec {
 
     @Override
     public long fingerprint(Object command, Encoded encoded) {
-        return Codec.super.fingerprint(
-                command, new Encoded(encoded.serializer(), typeOf(encoded.manifest()), encoded.bytes()));
+        Long ofContents = fingerprints.of(command, encoded);
+        return ofContents != null
+                ? ofContents
+                : Codec.super.fingerprint(
+                        command, new Encoded(encoded.serializer(), typeOf(encoded.manifest()), encoded.bytes()));
     }
 
     private ValueEncoder encoder(Object value, boolean tagged) {
@@ -447,25 +490,15 @@ public class GroupCodec implements Codec {
     }
 
     private CborMapping stateFormOf(String manifest) {
-        JavaType inferred =
-                byManifest.containsKey(manifest) || !manifest.endsWith(">") ? null : stateTypes.parse(manifest);
-        return inferred == null ? formOf(manifest) : cbor.form(inferred);
+        return escapedText != null && manifest.equals(escapedText.manifest())
+                ? escapedText
+                : manifests.readingState(typeOf(manifest));
     }
 
     private CborMapping formOf(String manifest) {
-        CborMapping form = byManifest.get(typeOf(manifest));
-        if (form == null && escapedText != null && manifest.equals(escapedText.manifest())) {
-            return escapedText;
-        }
-        if (form == null) {
-            throw new CodecException(
-                    "The type " + manifest
-                            + " is not a command, reply or state type of this group, so it cannot be decoded. If an"
-                            + " earlier version of the application used it, keep its record and its fold. If a later"
-                            + " version uses it, deploy that version on this node too.",
-                    null);
-        }
-        return form;
+        return escapedText != null && manifest.equals(escapedText.manifest())
+                ? escapedText
+                : manifests.reading(typeOf(manifest));
     }
 
     private Object decodeBound(Encoded encoded) {
@@ -515,9 +548,13 @@ public class GroupCodec implements Codec {
     }
 
     private static CodecException undecodable(int serializer, String manifest, Throwable cause) {
+        String remedy = cause instanceof MismatchedInputException && serializer == CborSerializer.IDENTIFIER
+                ? ". If a type, component or constant was renamed, add its former name to " + Aliases.PATH
+                        + ". For other changes, add a JacksonMigration to " + Migrations.PATH + "."
+                : "";
         return new CodecException(
                 "Bytes of serializer " + serializer + " and manifest \"" + manifest + "\" cannot be decoded: "
-                        + (cause instanceof Exception ? cause.getMessage() : cause),
+                        + (cause instanceof Exception ? cause.getMessage() : cause) + remedy,
                 cause);
     }
 

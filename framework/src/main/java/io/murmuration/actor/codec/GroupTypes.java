@@ -2,6 +2,7 @@ package io.murmuration.actor.codec;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.murmuration.actor.cbor.ReachableClasses;
 import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.machine.Command;
@@ -124,6 +125,14 @@ final class GroupTypes {
         return bound;
     }
 
+    /** The application's classes that values in {@code murmuration-cbor} may contain. */
+    Set<Class<?>> classes() {
+        Set<Class<?>> classes = new LinkedHashSet<>();
+        exact.keySet().forEach(type -> classes.addAll(ReachableClasses.from(type)));
+        declared.keySet().forEach(type -> classes.addAll(ReachableClasses.from(type)));
+        return classes;
+    }
+
     Set<JavaType> replies() {
         return replies;
     }
@@ -146,7 +155,7 @@ final class GroupTypes {
             return;
         }
         JavaType[] arguments = factory.findTypeParameters(factory.constructType(command), Rejects.class);
-        if (arguments.length == 0 || arguments[0].isJavaLangObject()) {
+        if (arguments.length == 0 || arguments[0].isJavaLangObject() || arguments[0].hasRawClass(Void.class)) {
             throw new IllegalArgumentException("The command " + command.getSimpleName()
                     + " does not declare its rejection type. Implement Rejects<E> with a specific E.");
         }
@@ -175,8 +184,8 @@ final class GroupTypes {
         }
         if (reply == Void.class) {
             throw new IllegalArgumentException("The " + word + " " + name
-                    + " declares a reply of type Void, but a reply cannot be null. Reply with an empty record or the"
-                    + " new state.");
+                    + " declares a reply of type Void, but a reply cannot be null. Reply with Pekko's Done, or with"
+                    + " an empty record.");
         }
         add(arguments[0], "the reply of " + name);
         return arguments[0];

@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.actor.cbor.Manifest;
+import io.murmuration.actor.cbor.ReleasedRecords;
 import io.murmuration.actor.cbor.SealedTypes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,18 +44,20 @@ final class ReplyShape {
     /** Bounds the walk of a recursive type whose type arguments grow at each level. */
     private static final int TYPES_MAX = 10_000;
 
+    private final CborSerializer cbor;
     private final ObjectMapper mapper;
     private final TypeFactory factory;
     private final GroupTypes types;
     private final NavigableMap<String, String> lines = new TreeMap<>();
 
-    ReplyShape(ObjectMapper mapper, GroupTypes types) {
-        this(mapper, types, types.replies());
+    ReplyShape(CborSerializer cbor, GroupTypes types) {
+        this(cbor, types, types.replies());
     }
 
     /** Describes other types of the group in the same way. */
-    ReplyShape(ObjectMapper mapper, GroupTypes types, Set<JavaType> described) {
-        this.mapper = mapper;
+    ReplyShape(CborSerializer cbor, GroupTypes types, Set<JavaType> described) {
+        this.cbor = cbor;
+        this.mapper = cbor.mapper();
         this.factory = mapper.getTypeFactory();
         this.types = types;
         described.stream().sorted(Comparator.comparing(JavaType::toCanonical)).forEach(this::reply);
@@ -73,7 +79,11 @@ final class ReplyShape {
     public String toString() {
         StringBuilder words = new StringBuilder("chain " + CHAIN_VERSION + ", Jackson " + PackageVersion.VERSION + " "
                 + mapper.getSerializationConfig().getSerializationFeatures() + "\n");
-        lines.forEach(
+        // With the stored names, so that a class with an alias keeps its shape.
+        NavigableMap<String, String> stored = new TreeMap<>();
+        lines.forEach((name, what) ->
+                stored.put(cbor.aliases().storedIn(name), cbor.aliases().storedIn(what)));
+        stored.forEach(
                 (name, what) -> words.append(name).append(": ").append(what).append('\n'));
         return words.toString();
     }
@@ -91,9 +101,16 @@ final class ReplyShape {
                 }
             }
         } else {
-            lines.put("reply " + type.toCanonical(), "of murmuration-cbor");
+            lines.put("reply " + type.toCanonical(), "of murmuration-cbor" + versions(type));
             visit(type);
         }
+    }
+
+    /** The manifest is hashed with each reply, so its versions belong to the shape. */
+    private String versions(JavaType type) {
+        Map<String, Integer> versions =
+                Manifest.parse(cbor.migrations().manifestOf(type)).versions();
+        return versions.isEmpty() ? "" : ", versions " + versions;
     }
 
     private void visit(JavaType type) {
@@ -121,7 +138,7 @@ final class ReplyShape {
             return "enum "
                     + Arrays.stream(raw.getFields())
                             .filter(Field::isEnumConstant)
-                            .map(Field::getName)
+                            .map(each -> cbor.aliases().stored(raw, each.getName()))
                             .toList();
         }
         if (raw.isPrimitive() || raw.getName().startsWith("java.")) {
@@ -155,9 +172,10 @@ final class ReplyShape {
                 : "class, written " + written;
     }
 
-    private static List<String> components(Class<?> raw) {
-        return Arrays.stream(raw.getRecordComponents())
-                .map(each -> each.getName() + " " + each.getGenericType().getTypeName())
+    private List<String> components(Class<?> raw) {
+        return ReleasedRecords.componentsOf(raw).stream()
+                .map(each -> cbor.aliases().stored(raw, each.getName()) + " "
+                        + each.getGenericType().getTypeName())
                 .toList();
     }
 

@@ -1,7 +1,11 @@
 package io.murmuration.actor.codec;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import io.murmuration.actor.cbor.Aliases;
+import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.actor.cbor.InstanceFields;
+import io.murmuration.actor.cbor.Migration;
+import io.murmuration.actor.cbor.ReachableClasses;
 import io.murmuration.actor.cbor.RoundTrip;
 import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.core.model.Codec;
@@ -10,6 +14,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,22 +26,46 @@ import org.jspecify.annotations.Nullable;
 /** Names the parts of types that another version of the application may lack; see {@link Codec#typeParts}. */
 final class TypeParts {
 
-    private TypeParts() {}
+    private final Aliases aliases;
+    private final Set<Class<?>> types;
 
-    /** The constants, permitted classes and components of these types. */
-    static Set<String> declaredBy(Collection<Class<?>> types) {
+    /** What precedes the names of each type's parts. */
+    private final Map<Class<?>, String> prefixes = new HashMap<>();
+
+    /**
+     * A migration may rename the parts of any type within its class, and still reads the former ones. Such a type
+     * therefore gets another prefix with each version, so that only members with the same migrations compare its parts.
+     */
+    TypeParts(CborSerializer cbor, Set<Class<?>> types) {
+        this.aliases = cbor.aliases();
+        this.types = types;
+        types.forEach(type -> prefixes.put(type, aliases.stored(type)));
+        for (Migration migration : cbor.migrations().all()) {
+            Set<String> results = new HashSet<>();
+            for (int from = 1; migration.current() > 1 && from <= migration.current(); from++) {
+                results.add(migration.className(from));
+            }
+            String version = "@" + aliases.names(migration.type()).get(0).hashCode() + "." + migration.current();
+            types.stream()
+                    .filter(type -> results.contains(type.getName()))
+                    .flatMap(type -> ReachableClasses.from(cbor.mapper().constructType(type)).stream())
+                    .distinct()
+                    .forEach(type -> prefixes.computeIfPresent(type, (any, prefix) -> prefix + version));
+        }
+    }
+
+    /** The constants, permitted classes and components of the types, with their aliases. */
+    Set<String> declared() {
         Set<String> parts = new HashSet<>();
         for (Class<?> type : types) {
             List<String> names = new ArrayList<>();
             if (hasJacksonAnnotations(type)) {
                 continue;
             }
-            if (type.isEnum()) {
-                Stream.of(type.getEnumConstants()).forEach(constant -> names.add(((Enum<?>) constant).name()));
+            if (type.isEnum() || type.isRecord()) {
+                Aliases.partsOf(type).forEach(part -> names.addAll(aliases.names(type, part)));
             } else if (SealedTypes.isFamily(type)) {
-                SealedTypes.members(type).forEach(member -> names.add(SealedTypes.name(member)));
-            } else if (type.isRecord()) {
-                Stream.of(type.getRecordComponents()).forEach(component -> names.add(component.getName()));
+                SealedTypes.members(type).forEach(member -> names.addAll(aliases.memberNames(member)));
             } else {
                 continue;
             }
@@ -56,7 +85,7 @@ final class TypeParts {
     }
 
     /** Adds the parts that a value uses. An empty {@code Optional} component is not written, so it is not used. */
-    static void collect(@Nullable Object value, Set<String> into) {
+    void collect(@Nullable Object value, Set<String> into) {
         if (value instanceof Optional<?> optional) {
             collect(optional.orElse(null), into);
         } else if (value instanceof Map<?, ?> map) {
@@ -68,22 +97,24 @@ final class TypeParts {
             collect(Arrays.asList(array), into);
         } else if (value instanceof Enum || value instanceof Record) {
             Class<?> type = SealedTypes.classOf(value);
-            SealedTypes.familiesOf(type).forEach(family -> into.add(name(family, SealedTypes.name(type))));
+            SealedTypes.familiesOf(type)
+                    .forEach(family ->
+                            into.add(name(family, aliases.memberNames(type).get(0))));
             if (value instanceof Enum<?> constant) {
-                into.add(name(type, constant.name()));
+                into.add(name(type, aliases.stored(type, constant.name())));
                 return;
             }
             for (Field field : InstanceFields.of(type).readable()) {
                 Object component = InstanceFields.read(field, value);
                 if (!RoundTrip.isEmptyOptional(component)) {
-                    into.add(name(type, field.getName()));
+                    into.add(name(type, aliases.stored(type, field.getName())));
                     collect(component, into);
                 }
             }
         }
     }
 
-    private static String name(Class<?> type, String part) {
-        return type.getName() + Codec.PART_SEPARATOR + part;
+    private String name(Class<?> type, String part) {
+        return (prefixes.containsKey(type) ? prefixes.get(type) : aliases.stored(type)) + Codec.PART_SEPARATOR + part;
     }
 }

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.actor.cbor.ReleasedRecords;
 import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.actor.cbor.TaggedEncodingModule;
 import java.lang.reflect.RecordComponent;
@@ -87,7 +88,7 @@ final class TypeWalk {
         } else if (type.isContainerType() || type.isReferenceType()) {
             visitContent(where, type);
         } else if (raw.isRecord()) {
-            for (RecordComponent component : raw.getRecordComponents()) {
+            for (RecordComponent component : ReleasedRecords.componentsOf(raw)) {
                 JavaType held = factory.resolveMemberType(component.getGenericType(), type.getBindings());
                 visit("the component " + raw.getSimpleName() + "." + component.getName(), held);
             }

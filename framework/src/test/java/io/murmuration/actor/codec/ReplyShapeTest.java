@@ -176,8 +176,7 @@ class ReplyShapeTest {
         SerializerBindings bindings = SerializerBindings.of(system);
         CborSerializer cbor = CborSerializer.of(bindings.serialization());
         return new ReplyShape(
-                cbor.mapper(),
-                GroupTypes.of(group(family).machine(), cbor.mapper().getTypeFactory(), bindings));
+                cbor, GroupTypes.of(group(family).machine(), cbor.mapper().getTypeFactory(), bindings));
     }
 
     private static Group<Long> group(Class<?> family) {
@@ -247,7 +246,7 @@ class ReplyShapeTest {
         try {
             CborSerializer cbor = CborSerializer.of(SerializerBindings.of(bound).serialization());
             String text = new ReplyShape(
-                            cbor.mapper(),
+                            cbor,
                             GroupTypes.of(
                                     group(First.Ask.class).machine(),
                                     cbor.mapper().getTypeFactory(),

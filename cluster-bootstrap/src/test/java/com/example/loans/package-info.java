@@ -1,0 +1,5 @@
+/** One release of an application whose types change. */
+@NullMarked
+package com.example.loans;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,64 @@
+package io.murmuration.actor.cbor;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the application's classes that a value of a type may contain. It follows fields and not Jackson's properties,
+ * so it also looks behind custom serializers, and may find more than is written. Not thread-safe.
+ */
+public final class ReachableClasses {
+    private final Set<Class<?>> found = new LinkedHashSet<>();
+    private final Set<JavaType> visited = new HashSet<>();
+
+    private ReachableClasses() {}
+
+    /** The classes outside the JDK, including the type's own. */
+    public static Set<Class<?>> from(JavaType type) {
+        ReachableClasses walk = new ReachableClasses();
+        walk.visit(type);
+        return walk.found;
+    }
+
+    private void visit(JavaType type) {
+        if (!visited.add(type)) {
+            return;
+        }
+        type.getBindings().getTypeParameters().forEach(this::visit);
+        Stream.ofNullable(type.getKeyType()).forEach(this::visit);
+        Stream.ofNullable(type.getContentType()).forEach(this::visit);
+        visit(type.getRawClass());
+    }
+
+    private void visit(Class<?> type) {
+        if (type.isArray() || InstanceFields.isJdk(type) || !found.add(type) || type.isEnum()) {
+            return;
+        }
+        if (type.isSealed()) {
+            Stream.of(type.getPermittedSubclasses()).forEach(this::visit);
+        }
+        JsonSubTypes subtypes = type.getAnnotation(JsonSubTypes.class);
+        if (subtypes != null) {
+            Stream.of(subtypes.value()).forEach(each -> visit(each.value()));
+        }
+        try {
+            TypeFactory factory = TypeFactory.defaultInstance();
+            JavaType owner = factory.constructType(type);
+            for (Field field : InstanceFields.of(type).readable()) {
+                if (!Modifier.isTransient(field.getModifiers()) && ReleasedRecords.isStored(type, field.getName())) {
+                    JavaType declaring = owner.findSuperType(field.getDeclaringClass());
+                    visit(factory.resolveMemberType(field.getGenericType(), declaring.getBindings()));
+                }
+            }
+        } catch (LinkageError | TypeNotPresentException optional) {
+            // An optional dependency is missing, so no value contains its classes.
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.murmuration.actor.codec;
+
+import com.fasterxml.jackson.databind.JavaType;
+import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.actor.cbor.HashedParts;
+import io.murmuration.actor.cbor.ReachableClasses;
+import io.murmuration.actor.cbor.SealedTypes;
+import io.murmuration.actor.cbor.ValueHasher;
+import io.murmuration.core.model.Digest;
+import io.murmuration.core.model.Encoded;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hashes commands and effects so that equal ones have equal hashes in every JVM, even if a custom serializer writes
+ * their sets and maps in hash order. Fingerprints are stored, so they must never change. Thread-safe.
+ */
+final class Fingerprints {
+    private final CborSerializer cbor;
+    private final GroupTypes types;
+    private final HashedParts parts;
+
+    /** Bounded by the classes of the group. */
+    private final Map<Class<?>, Traits> traits = new ConcurrentHashMap<>();
+
+    /**
+     * How the values of a class are hashed.
+     *
+     * @param name its stored name
+     * @param showsHashOrder whether a custom serializer writes a part that may hold a map or set
+     * @param onlyAction whether it is a command or effect, and no reply
+     */
+    private record Traits(JavaType type, String name, boolean showsHashOrder, boolean onlyAction) {}
+
+    Fingerprints(CborSerializer cbor, GroupTypes types) {
+        this.cbor = cbor;
+        this.types = types;
+        this.parts = new HashedParts(cbor.mapper(), cbor.aliases());
+    }
+
+    /** The fingerprint of a command, or null if its contents cannot be read. */
+    @Nullable
+    Long of(Object command, Encoded encoded) {
+        Traits known = traitsOf(command);
+        byte[] hash = encoded.serializer() == CborSerializer.IDENTIFIER || known.showsHashOrder()
+                ? contents(command, known)
+                : new Digest()
+                        .number(encoded.serializer())
+                        .text(encoded.manifest())
+                        .bytes(encoded.bytes())
+                        .finish();
+        return hash == null ? null : ByteBuffer.wrap(hash).getLong();
+    }
+
+    /**
+     * What replicas compare in place of the bytes of a scheduled command or an effect; null if the bytes will do.
+     * Released builds compare the bytes of replies, so a class that is also a reply is left alone.
+     */
+    byte @Nullable [] ofAction(Object value) {
+        Traits known = traitsOf(value);
+        return known.onlyAction() && known.showsHashOrder() ? contents(value, known) : null;
+    }
+
+    /** Differs between versions in which {@link #ofAction} reads other fields; 0 if it reads none. */
+    long actionShape() {
+        Set<String> fields = new TreeSet<>();
+        for (JavaType action : types.actions()) {
+            Set<Class<?>> classes = ReachableClasses.from(action);
+            if (classes.stream().anyMatch(this::showsHashOrder)) {
+                classes.forEach(type -> fields.add(cbor.aliases().stored(type) + parts.fieldNames(type)));
+            }
+        }
+        return fields.isEmpty()
+                ? 0
+                : ByteBuffer.wrap(new Digest().text(fields.toString()).finish()).getLong();
+    }
+
+    private byte @Nullable [] contents(Object value, Traits known) {
+        try {
+            return ValueHasher.hashAsEquals(known.name(), value, known.type(), parts);
+        } catch (IllegalArgumentException | StackOverflowError unreadable) {
+            return null;
+        }
+    }
+
+    private Traits traitsOf(Object value) {
+        Class<?> type = SealedTypes.classOf(value);
+        Traits known = traits.get(type);
+        return known != null ? known : traits.computeIfAbsent(type, this::inspect);
+    }
+
+    private Traits inspect(Class<?> raw) {
+        JavaType type = cbor.mapper().constructType(raw);
+        boolean onlyAction = includes(types.actions(), raw) && !includes(types.replies(), raw);
+        return new Traits(
+                type,
+                cbor.aliases().stored(raw),
+                includes(types.actions(), raw)
+                        && ReachableClasses.from(type).stream().anyMatch(this::showsHashOrder),
+                onlyAction);
+    }
+
+    private boolean showsHashOrder(Class<?> type) {
+        try {
+            return (includes(types.bound().keySet(), type) || parts.hasOwnSerializer(type))
+                    && parts.mayHoldHashOrder(type);
+        } catch (LinkageError optionalDependencyMissing) {
+            return false;
+        }
+    }
+
+    private static boolean includes(Set<JavaType> declared, Class<?> type) {
+        return declared.stream().anyMatch(each -> each.getRawClass().isAssignableFrom(type));
+    }
+}
