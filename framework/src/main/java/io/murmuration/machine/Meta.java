@@ -12,6 +12,10 @@ import java.util.UUID;
  * fold deterministic time, randomness and ids. Only the first four components count for {@code equals} and
  * {@code toString}.
  *
+ * <p>Only those four are encoded, too. A {@code Meta} that is kept in a state, command or reply loses its {@link #id()}
+ * and {@link #version()} when it is decoded, so replicas that used them later would diverge. Call them in the fold that
+ * receives the {@code Meta}, and store the results.
+ *
  * @param index the entry's log index
  * @param term the term of the leader that created the entry
  * @param time the leader's wall-clock time when it created the entry; it never goes backwards (§8)
