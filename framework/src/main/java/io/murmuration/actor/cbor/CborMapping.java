@@ -112,6 +112,11 @@ public final class CborMapping {
         return asWritten ? written : writeExactly(value, WriteMode.CANONICAL);
     }
 
+    /** Like {@link #canonical}, but also independent of the mode in which the value was written. */
+    public byte[] canonicalInAnyMode(Object value, byte[] written) throws IOException {
+        return plainWriter != null ? written : writeExactly(value, WriteMode.CANONICAL);
+    }
+
     /** Writes in {@link WriteMode#BASE} or {@link WriteMode#TAGGED}, the latter with escapes if it needs them. */
     public byte[] write(Object value, WriteMode mode) throws IOException {
         byte[] bytes = plainWriter != null ? plainWriter.write(value) : null;

@@ -80,10 +80,10 @@ public final class HashedParts {
         return fieldsOf(mapper.constructType(type)).stream().map(Part::name).toList();
     }
 
-    /** Whether the application's code writes a class or one of its fields, in place of Jackson. */
+    /** Whether a serializer that may not sort sets and maps writes a class or one of its fields. */
     public boolean hasOwnSerializer(Class<?> type) {
         if (Modifier.isAbstract(type.getModifiers())) {
-            return false;
+            return scala.collection.Iterable.class.isAssignableFrom(type);
         }
         JsonSerializer<?> serializer = serializerOf(type);
         return serializer instanceof JsonValueSerializer

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -18,12 +20,17 @@ public final class ReachableClasses {
     private final Set<Class<?>> found = new LinkedHashSet<>();
     private final Set<JavaType> visited = new HashSet<>();
 
+    private final Deque<Class<?>> unexplored = new ArrayDeque<>();
+
     private ReachableClasses() {}
 
     /** The classes outside the JDK, including the type's own. */
     public static Set<Class<?>> from(JavaType type) {
         ReachableClasses walk = new ReachableClasses();
         walk.visit(type);
+        while (!walk.unexplored.isEmpty()) {
+            walk.explore(walk.unexplored.remove());
+        }
         return walk.found;
     }
 
@@ -38,9 +45,12 @@ public final class ReachableClasses {
     }
 
     private void visit(Class<?> type) {
-        if (type.isArray() || InstanceFields.isJdk(type) || !found.add(type) || type.isEnum()) {
-            return;
+        if (!type.isArray() && !InstanceFields.isJdk(type) && found.add(type) && !type.isEnum()) {
+            unexplored.add(type);
         }
+    }
+
+    private void explore(Class<?> type) {
         if (type.isSealed()) {
             Stream.of(type.getPermittedSubclasses()).forEach(this::visit);
         }
@@ -57,8 +67,8 @@ public final class ReachableClasses {
                     visit(factory.resolveMemberType(field.getGenericType(), declaring.getBindings()));
                 }
             }
-        } catch (LinkageError | TypeNotPresentException optional) {
-            // An optional dependency is missing, so no value contains its classes.
+        } catch (LinkageError | TypeNotPresentException | IllegalArgumentException unresolvable) {
+            // For example, an optional dependency is missing. Jackson cannot decode such a field either.
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.murmuration.actor.codec;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.actor.cbor.HashedParts;
 import io.murmuration.actor.cbor.ReachableClasses;
@@ -8,7 +9,10 @@ import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.actor.cbor.ValueHasher;
 import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.Encoded;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,10 +35,11 @@ final class Fingerprints {
      * How the values of a class are hashed.
      *
      * @param name its stored name
+     * @param seed the hash of that name
      * @param showsHashOrder whether a custom serializer writes a part that may hold a map or set
      * @param onlyAction whether it is a command or effect, and no reply
      */
-    private record Traits(JavaType type, String name, boolean showsHashOrder, boolean onlyAction) {}
+    private record Traits(JavaType type, String name, long seed, boolean showsHashOrder, boolean onlyAction) {}
 
     Fingerprints(CborSerializer cbor, GroupTypes types) {
         this.cbor = cbor;
@@ -42,18 +47,33 @@ final class Fingerprints {
         this.parts = new HashedParts(cbor.mapper(), cbor.aliases());
     }
 
-    /** The fingerprint of a command, or null if its contents cannot be read. */
-    @Nullable
-    Long of(Object command, Encoded encoded) {
+    /**
+     * The fingerprint of a command.
+     *
+     * @param form its mapping, or null if it is bound to another serializer
+     */
+    long of(Object command, Encoded encoded, @Nullable CborMapping form) throws IOException {
         Traits known = traitsOf(command);
-        byte[] hash = encoded.serializer() == CborSerializer.IDENTIFIER || known.showsHashOrder()
-                ? contents(command, known)
-                : new Digest()
-                        .number(encoded.serializer())
-                        .text(encoded.manifest())
-                        .bytes(encoded.bytes())
-                        .finish();
-        return hash == null ? null : ByteBuffer.wrap(hash).getLong();
+        byte[] bytes = known.showsHashOrder() ? contents(command, known) : null;
+        if (bytes == null) {
+            bytes = form == null ? encoded.bytes() : form.canonicalInAnyMode(command, encoded.bytes());
+        }
+        // A bound class may be renamed without an alias, since its serializer chooses the manifest.
+        return mix(form == null ? mix(encoded.serializer(), encoded.manifest()) : known.seed(), bytes);
+    }
+
+    private static long mix(long seed, String text) {
+        return mix(seed, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Not cryptographic, because a caller who forges a collision only gets the reply to its own key. */
+    private static long mix(long seed, byte[] bytes) {
+        long hash = seed + bytes.length;
+        for (byte each : bytes) {
+            hash = (hash ^ (each & 0xFF)) * 0x9E3779B97F4A7C15L;
+            hash ^= hash >>> 32;
+        }
+        return hash;
     }
 
     /**
@@ -71,12 +91,20 @@ final class Fingerprints {
         for (JavaType action : types.actions()) {
             Set<Class<?>> classes = ReachableClasses.from(action);
             if (classes.stream().anyMatch(this::showsHashOrder)) {
-                classes.forEach(type -> fields.add(cbor.aliases().stored(type) + parts.fieldNames(type)));
+                classes.forEach(type -> fields.add(cbor.aliases().stored(type) + fieldNames(type)));
             }
         }
         return fields.isEmpty()
                 ? 0
                 : ByteBuffer.wrap(new Digest().text(fields.toString()).finish()).getLong();
+    }
+
+    private List<String> fieldNames(Class<?> type) {
+        try {
+            return parts.fieldNames(type);
+        } catch (LinkageError | TypeNotPresentException | IllegalArgumentException unresolvable) {
+            return List.of();
+        }
     }
 
     private byte @Nullable [] contents(Object value, Traits known) {
@@ -99,6 +127,7 @@ final class Fingerprints {
         return new Traits(
                 type,
                 cbor.aliases().stored(raw),
+                mix(0, cbor.aliases().stored(raw)),
                 includes(types.actions(), raw)
                         && ReachableClasses.from(type).stream().anyMatch(this::showsHashOrder),
                 onlyAction);
@@ -108,7 +137,7 @@ final class Fingerprints {
         try {
             return (includes(types.bound().keySet(), type) || parts.hasOwnSerializer(type))
                     && parts.mayHoldHashOrder(type);
-        } catch (LinkageError optionalDependencyMissing) {
+        } catch (LinkageError | TypeNotPresentException | IllegalArgumentException unresolvable) {
             return false;
         }
     }

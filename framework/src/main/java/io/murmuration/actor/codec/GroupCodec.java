@@ -427,18 +427,25 @@ public class GroupCodec implements Codec {
         if (contents != null) {
             return contents;
         }
-        CborMapping form = encoded.serializer() == CborSerializer.IDENTIFIER
-                ? manifests.writing(typeOf(encoded.manifest()))
-                : null;
+        CborMapping form = writerOf(encoded);
         if (form == null) {
             return encoded.bytes();
         }
         try {
             return form.canonical(value, encoded.bytes());
         } catch (IOException e) {
-            throw new CodecException(
-                    "A " + value.getClass().getName() + " cannot be encoded in canonical form: " + e.getMessage(), e);
+            throw notCanonical(value, e);
         }
+    }
+
+    private @Nullable CborMapping writerOf(Encoded encoded) {
+        return encoded.serializer() == CborSerializer.IDENTIFIER ? manifests.writing(typeOf(encoded.manifest())) : null;
+    }
+
+    private static CodecException notCanonical(Object value, IOException cause) {
+        return new CodecException(
+                "A " + value.getClass().getName() + " cannot be encoded in canonical form: " + cause.getMessage(),
+                cause);
     }
 
     /** A state with its own Pekko serializer is represented by its bytes, unless hash order could show in them. */
@@ -475,11 +482,11 @@ public class GroupCodec implements Codec {
 
     @Override
     public long fingerprint(Object command, Encoded encoded) {
-        Long ofContents = fingerprints.of(command, encoded);
-        return ofContents != null
-                ? ofContents
-                : Codec.super.fingerprint(
-                        command, new Encoded(encoded.serializer(), typeOf(encoded.manifest()), encoded.bytes()));
+        try {
+            return fingerprints.of(command, encoded, writerOf(encoded));
+        } catch (IOException e) {
+            throw notCanonical(command, e);
+        }
     }
 
     private ValueEncoder encoder(Object value, boolean tagged) {

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pekko's migrations convert what other releases wrote, and members know which versions the others can read. */
 @SuppressWarnings("SameNameButDifferent") // two releases of the same types
-class MigrationsTest {
+class CodecMigrationsTest {
     private static final long MAX = 1 << 24;
     private static final Releases RELEASES = new Releases();
 
@@ -205,7 +205,7 @@ class MigrationsTest {
     @BeforeAll
     static void start() {
         before = Releases.codec(RELEASES.system(""), CART, Old.Change.class);
-        system = RELEASES.system(MigrationsTest.class, "\"~New\" = \"~Old\"", """
+        system = RELEASES.system(CodecMigrationsTest.class, "\"~New\" = \"~Old\"", """
                 "~New$Item" = "~ToCents"
                 "~New$Add" = "~ToCustomer"
                 "~New$Size" = "~ToWords"
@@ -229,6 +229,21 @@ class MigrationsTest {
         assertThat(after.decodeState(before.encodeState(CART, MAX))).isEqualTo(cart);
         assertThat(after.decodeState(after.encodeState(cart, MAX))).isEqualTo(cart);
         assertThat(after.decode(after.encode(NEW_ADD))).isEqualTo(NEW_ADD);
+    }
+
+    record OldTree(long euros, List<OldTree> parts) implements Command<Long> {}
+
+    record Tree(long cents, List<Tree> parts) implements Command<Long> {}
+
+    @Test
+    void convertsEachLevelOfARecursiveRecord() {
+        Encoded old =
+                Releases.codec(system, 0L, OldTree.class).encode(new OldTree(1, List.of(new OldTree(2, List.of()))));
+        ActorSystem<Void> next =
+                RELEASES.system(CodecMigrationsTest.class, "\"~Tree\" = \"~OldTree\"", "\"~Tree\" = \"~ToCents\"");
+
+        assertThat(Releases.codec(next, 0L, Tree.class).decode(old))
+                .isEqualTo(new Tree(100, List.of(new Tree(200, List.of()))));
     }
 
     @Test
@@ -274,7 +289,7 @@ class MigrationsTest {
     void renamesAClassAsPekkoDoes() {
         Codec renamed = Releases.codec(
                 RELEASES.system(
-                        MigrationsTest.class, "", "\"~Old$Clear\" = \"~Renaming\"\n\"gone.Cart\" = \"~Renaming\""),
+                        CodecMigrationsTest.class, "", "\"~Old$Clear\" = \"~Renaming\"\n\"gone.Cart\" = \"~Renaming\""),
                 new Basket(Map.of(), Map.of()),
                 Emptied.class);
         Encoded old = before.encode(new Old.Clear("ann"));
@@ -316,10 +331,12 @@ class MigrationsTest {
     @Test
     void aForwardVersionIsReadBeforeItIsWritten() {
         Codec first = Releases.codec(
-                RELEASES.system(MigrationsTest.class, "", "\"~Old$Item\" = \"~BackToEuros\""), CART, Old.Change.class);
+                RELEASES.system(CodecMigrationsTest.class, "", "\"~Old$Item\" = \"~BackToEuros\""),
+                CART,
+                Old.Change.class);
         Codec second = Releases.codec(
                 RELEASES.system(
-                        MigrationsTest.class,
+                        CodecMigrationsTest.class,
                         "\"~New\" = \"~Old\"\n\"~New$Add#customer\" = who",
                         "\"~New$Item\" = \"~ToCents\""),
                 0L,
@@ -379,7 +396,7 @@ class MigrationsTest {
             '"java.lang.String" = "~ToCents"' | Migrate the record that contains it
             """)
     void refusesToStartWithAnInvalidEntry(String entry, String problem) {
-        ActorSystem<Void> invalid = RELEASES.system(MigrationsTest.class, "", entry);
+        ActorSystem<Void> invalid = RELEASES.system(CodecMigrationsTest.class, "", entry);
 
         assertThatThrownBy(() -> Releases.codec(invalid, 0L, New.Change.class))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Equal commands have equal fingerprints and canonical bytes, in whatever order their sets and maps iterate. */
-class FingerprintsTest {
+class CodecFingerprintsTest {
     private static final Releases RELEASES = new Releases();
 
     sealed interface Change extends Command<Long> {}
@@ -41,6 +41,10 @@ class FingerprintsTest {
         ON,
         OFF
     }
+
+    record Aa() implements Change {}
+
+    record BB() implements Change {}
 
     record Label(Words words) implements Change {}
 
@@ -137,6 +141,11 @@ class FingerprintsTest {
     }
 
     @Test
+    void tellsApartTypesWhoseNamesHaveTheSameHashCode() {
+        assertThat(fingerprint(new Aa())).isNotEqualTo(fingerprint(new BB()));
+    }
+
+    @Test
     void tellsDifferentCommandsApart() {
         Stream<Change> commands = Stream.of(
                 new Order(Set.of(), Map.of(), List.of("1", "2")),
@@ -155,13 +164,13 @@ class FingerprintsTest {
                 new Label(new Words(Set.of("x"))),
                 new Label(new Words(Set.of("y"))));
 
-        assertThat(commands.map(FingerprintsTest::fingerprint)).doesNotHaveDuplicates();
+        assertThat(commands.map(CodecFingerprintsTest::fingerprint)).doesNotHaveDuplicates();
     }
 
     /** Fingerprints are stored, and each JVM iterates {@code Set.of} in another order. */
     @Test
     void neverChanges() {
         assertThat(fingerprint(new Order(Set.of("x", "y", "z"), Map.of("a", 1L, "b", 2L), List.of("1"))))
-                .isEqualTo(-2702594550883774816L);
+                .isEqualTo(6894600871274335216L);
     }
 }

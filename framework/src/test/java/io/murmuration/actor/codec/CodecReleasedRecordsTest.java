@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** A stored Meta or Applied is encoded, hashed and described like the record that was released. */
 @SuppressWarnings("SameNameButDifferent") // two releases of the same types
-class ReleasedRecordsTest {
+class CodecReleasedRecordsTest {
     private static final long MAX = 1 << 20;
     private static final Releases RELEASES = new Releases();
 
@@ -47,7 +47,7 @@ class ReleasedRecordsTest {
 
     @BeforeAll
     static void start() {
-        ActorSystem<Void> standingIn = RELEASES.system(ReleasedRecordsTest.class, """
+        ActorSystem<Void> standingIn = RELEASES.system(CodecReleasedRecordsTest.class, """
                 "~OldMeta" = "io.murmuration.machine.Meta"
                 "~OldApplied" = "io.murmuration.machine.Applied"
                 "~Old$Audit" = "~Audit"

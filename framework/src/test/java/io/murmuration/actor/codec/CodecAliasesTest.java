@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A release that has renamed its types cannot be told apart from the one before. */
 @SuppressWarnings("SameNameButDifferent") // two releases of the same types
-class AliasesTest {
+class CodecAliasesTest {
     private static final long MAX = 1 << 20;
     private static final Releases RELEASES = new Releases();
 
@@ -102,7 +102,7 @@ class AliasesTest {
     @BeforeAll
     static void start() {
         plain = RELEASES.system("");
-        aliased = RELEASES.system(AliasesTest.class, ALIASES, "");
+        aliased = RELEASES.system(CodecAliasesTest.class, ALIASES, "");
         before = Releases.codec(plain, new Old.Club(Map.of(), 0), Old.Change.class);
         after = Releases.codec(aliased, new New.Society(Map.of(), 0), New.Change.class);
     }
@@ -167,6 +167,20 @@ class AliasesTest {
                 .isEqualTo(Map.of("ann", new New.Free(2)));
     }
 
+    record Move(String from, String to) implements Command<Long> {}
+
+    record Swapped(String to, String from) implements Command<Long> {}
+
+    @Test
+    void letsTwoComponentsExchangeTheirNames() {
+        String entries = "\"~Swapped\" = \"~Move\", \"~Swapped#to\" = from, \"~Swapped#from\" = to";
+        Codec swapped = Releases.codec(RELEASES.system(CodecAliasesTest.class, entries, ""), 0L, Swapped.class);
+        Encoded stored = Releases.codec(plain, 0L, Move.class).encode(new Move("a", "b"));
+
+        assertThat(swapped.decode(stored)).isEqualTo(new Swapped("a", "b"));
+        assertThat(swapped.encode(new Swapped("a", "b"))).isEqualTo(stored);
+    }
+
     @Test
     void appliesToTheJournalToolAndToPekkosSerializer() throws NotSerializableException {
         Encoded stored = before.encode(JOIN);
@@ -212,7 +226,7 @@ class AliasesTest {
             '"~New$Free" = "other.Paid"' | would be stored as Paid
             """)
     void refusesToStartWithAnInvalidEntry(String entry, String problem) {
-        ActorSystem<Void> system = RELEASES.system(AliasesTest.class, entry, "");
+        ActorSystem<Void> system = RELEASES.system(CodecAliasesTest.class, entry, "");
 
         assertThatThrownBy(() -> Releases.codec(system, 0L, New.Change.class))
                 .isInstanceOf(IllegalArgumentException.class)
