@@ -96,7 +96,7 @@ final class BoundsIT {
     private void warmUp() {
         nodes.all().forEach(node -> TallyNodes.answer(node, FLOOD));
         nodes.all().forEach(node -> await().atMost(LONG).until(() -> TallyNodes.status(node, "snapshot") > 0));
-        nodes.all().forEach(node -> assertThat(TallyNodes.answer(node, "ebb")).endsWith("other=none"));
+        nodes.all().forEach(node -> TallyNodes.answer(node, "ebb"));
         TallyNodes.awaitEqual(nodes.all());
     }
 

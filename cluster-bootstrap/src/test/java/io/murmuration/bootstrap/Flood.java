@@ -30,6 +30,7 @@ final class Flood {
         ended = false;
         done.set(0);
         overloaded.set(0);
+        other.set("none");
         String padding = "x".repeat(bytes);
         for (int i = 0; i < atOnce; i++) {
             CompletableFuture<Void> end = new CompletableFuture<>();
