@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /** Places orders on three nodes, while first the leader and then all nodes are killed. */
 public final class Demo {
@@ -45,7 +46,7 @@ public final class Demo {
         // The cluster kills its JVMs and deletes their files when it is closed, and on Ctrl-C.
         try (JvmCluster cluster = JvmCluster.create()) {
             try {
-                return report(new Verdict(new Demo(cluster).collectEvidence()));
+                return report(new Verdict(new Demo(cluster).collectEvidence()), System.out::println);
             } catch (Exception failure) {
                 if (!interrupted.get()) {
                     cluster.nodes().forEach(node -> System.err.println(node.output()));
@@ -56,13 +57,13 @@ public final class Demo {
         }
     }
 
-    static boolean report(Verdict verdict) {
-        System.out.println();
-        verdict.account().forEach(System.out::println);
-        System.out.println();
-        verdict.violations().forEach(violation -> System.out.println("FAILED: " + violation));
+    static boolean report(Verdict verdict, Consumer<String> out) {
+        out.accept("");
+        verdict.account().forEach(out);
+        out.accept("");
+        verdict.violations().forEach(violation -> out.accept("FAILED: " + violation));
         if (verdict.violations().isEmpty()) {
-            System.out.println("OK: no reservation was doubled, each unconfirmed one expired once and not early,"
+            out.accept("OK: no reservation was doubled, each unconfirmed one expired once and not early,"
                     + " and each confirmation arrived.");
         }
         return verdict.violations().isEmpty();

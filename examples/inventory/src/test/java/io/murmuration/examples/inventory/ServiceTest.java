@@ -1,0 +1,125 @@
+package io.murmuration.examples.inventory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
+
+import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.bootstrap.NodeConfig;
+import io.murmuration.examples.inventory.demo.Warehouse;
+import io.murmuration.testkit.jvm.FreePorts;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The HTTP API and the webhook, on one real node. */
+final class ServiceTest {
+    private static final Duration LONG = Duration.ofSeconds(45);
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final int PORT = FreePorts.take(1).get(0);
+    private static final List<String> CALLS = new CopyOnWriteArrayList<>();
+
+    private static Warehouse warehouse;
+    private static MurmurationNode node;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        int[] statuses = {500, 302, 404, 204};
+        warehouse = new Warehouse(0, (effectId, ship) -> {
+            CALLS.add(effectId + " " + ship);
+            return statuses[Math.min(CALLS.size(), statuses.length) - 1];
+        });
+        node = MurmurationNode.start(NodeConfig.load(
+                "-Dmurmuration.node=n1",
+                "-Dmurmuration.addresses.n1=127.0.0.1:" + FreePorts.take(1).get(0),
+                "-Dmurmuration.data-dir=" + data,
+                "-Dinventory.http.port=" + PORT,
+                "-Dinventory.webhook=" + warehouse.url()));
+        Service.start(node);
+        await().atMost(LONG)
+                .until(() -> post("/items/nut/restock?quantity=1", "first").startsWith("200 "));
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+        warehouse.close();
+    }
+
+    @Test
+    void appliesEachKeyOnceAndRetriesTheWebhookUntilItSucceeds() throws Exception {
+        assertThat(post("/items/bolt/restock?quantity=5", "k1")).isEqualTo("200 {\"available\":5}");
+        String reserved = post("/items/bolt/reserve?quantity=3&seconds=600", "k2");
+        assertThat(post("/items/bolt/reserve?seconds=600&quantity=3", "k2")).isEqualTo(reserved);
+        assertThat(post("/items/bolt/reserve?quantity=1&seconds=600", "k2")).startsWith("422 ");
+        assertThat(post("/items/bolt/reserve?quantity=3&seconds=600", "k3"))
+                .isEqualTo("409 {\"error\":\"Only 2 available.\"}");
+
+        String reservation = "/reservations/" + reserved.split("\"", -1)[3];
+        assertThat(send("GET", reservation)).isEqualTo("200 {\"item\":\"bolt\",\"quantity\":3,\"confirmed\":false}");
+        assertThat(post(reservation + "/confirm", "k4")).isEqualTo("200 {\"confirmed\":true}");
+        await().atMost(LONG).until(() -> send("GET", reservation).startsWith("404 "));
+
+        assertThat(CALLS).hasSize(4);
+        assertThat(Set.copyOf(CALLS)).singleElement().asString().endsWith("item=bolt, quantity=3]");
+        assertThat(post(reservation + "/confirm", "k4")).isEqualTo("200 {\"confirmed\":true}");
+        assertThat(post(reservation + "/confirm", "k5")).startsWith("409 ");
+        assertThat(send("GET", "/items/bolt")).isEqualTo("200 {\"available\":2}");
+    }
+
+    @Test
+    void explainsBadInputAndChangesNothing() throws Exception {
+        String restock = "/items/nut/restock?quantity=";
+        for (String quantity : List.of("", "0", "-1", "1.5", "x", "1000001", "99999999999", "1&quantity=2")) {
+            assertThat(post(restock + quantity, "bad")).startsWith("400 ").contains("quantity", "1 to 1000000");
+        }
+        for (String[] keys : new String[][] {{}, {""}, {"k".repeat(257)}, {"a", "b"}}) {
+            assertThat(send("POST", restock + 1, keys)).startsWith("400 ").contains("Idempotency-Key");
+        }
+        assertThat(post("/items/nut/reserve?quantity=1", "bad"))
+                .startsWith("400 ")
+                .contains("seconds is missing");
+        assertThat(post("/reservations/1-1-1-1-1/confirm", "bad"))
+                .startsWith("400 ")
+                .contains("1-1-1-1-1");
+        assertThat(send("GET", "/items/a%22b")).startsWith("400 ").contains("a\\\"b");
+        assertThat(send("GET", restock + 1)).startsWith("404 ").contains("POST /items/ITEM/restock");
+        assertThat(send("HEAD", "/")).isEqualTo("404 ");
+        assertThat(send("GET", "/items/nut")).isEqualTo("200 {\"available\":1}");
+    }
+
+    @Test
+    void refusesAWebhookThatIsNoHttpUrl() {
+        for (String url : List.of("", "127.0.0.1:1", "ftp://127.0.0.1", "http://")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> new Webhook(url))
+                    .withMessageContaining("-Dinventory.webhook=");
+        }
+    }
+
+    private static String post(String path, String key) throws Exception {
+        return send("POST", path, key);
+    }
+
+    private static String send(String method, String path, String... keys) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORT + path))
+                .method(method, BodyPublishers.noBody());
+        for (String key : keys) {
+            request.header("Idempotency-Key", key);
+        }
+        HttpResponse<String> response = HTTP.send(request.build(), BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body().strip();
+    }
+}
