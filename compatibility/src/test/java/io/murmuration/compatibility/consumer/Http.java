@@ -22,12 +22,23 @@ final class Http {
         return send("POST", port, path).join();
     }
 
+    static String post(int port, String path, String idempotencyKey) {
+        return send(request("POST", port, path).header("Idempotency-Key", idempotencyKey))
+                .join();
+    }
+
     static CompletableFuture<String> send(String method, int port, String path) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        return send(request(method, port, path));
+    }
+
+    private static HttpRequest.Builder request(String method, int port, String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(Duration.ofMinutes(2))
-                .build();
-        return CLIENT.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .timeout(Duration.ofMinutes(2));
+    }
+
+    private static CompletableFuture<String> send(HttpRequest.Builder request) {
+        return CLIENT.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
                 .thenApply(response ->
                         response.statusCode() + " " + response.body().strip());
     }

@@ -57,6 +57,10 @@ final class StarterIT {
                 assertThat(Http.get(port + n, "/items/bolt")).isEqualTo("200 5");
             }
             assertThat(Http.post(port + 1, "/items/bolt/reserve/6")).contains("409 ", "Only 5 of bolt in stock.");
+            assertThat(Http.post(port + 3, "/items/bolt/reserve/3", "order-17")).isEqualTo("200 7");
+            assertThat(Http.post(port + 3, "/items/bolt/reserve/4", "order-17")).startsWith("422 ");
+            assertThat(Http.post(port + 3, "/items/bolt/reserve/4", "k".repeat(257)))
+                    .startsWith("400 ");
             assertThat(Http.post(port + 1, "/items/bolt/restock/0")).startsWith("400 ");
             stop(cluster);
         }
@@ -111,7 +115,7 @@ final class StarterIT {
     private void survivesALeaderKill(String... mavenArguments) throws Exception {
         try (Child cluster = runCluster(mavenArguments)) {
             assertThat(Http.post(port + 1, "/items/bolt/restock/10")).isEqualTo("200 10");
-            assertThat(Http.post(port + 2, "/items/bolt/reserve/3")).isEqualTo("200 7");
+            assertThat(Http.post(port + 2, "/items/bolt/reserve/3", "order-17")).isEqualTo("200 7");
             assertThat(Http.get(port + 21, "/cluster/members")).startsWith("200 ");
             assertThat(Http.get(port + 21, "/metrics")).contains("murmuration_role{");
             String answer =

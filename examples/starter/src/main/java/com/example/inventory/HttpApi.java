@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the inventory as plain text with the JDK's HTTP server. Any node accepts any request. */
 final class HttpApi {
@@ -45,7 +46,8 @@ final class HttpApi {
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             Response response = route(
-                    exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath());
+                    exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath(),
+                    exchange.getRequestHeaders().getFirst("Idempotency-Key"));
             byte[] body = (response.body() + "\n").getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
             exchange.sendResponseHeaders(response.status(), body.length);
@@ -53,10 +55,10 @@ final class HttpApi {
         }
     }
 
-    private Response route(String request) {
+    private Response route(String request, @Nullable String key) {
         Matcher change = CHANGE.matcher(request);
         if (change.matches()) {
-            return change(change.group(2), change.group(1), Long.parseLong(change.group(3)));
+            return change(change.group(2), change.group(1), Long.parseLong(change.group(3)), key);
         }
         Matcher read = READ.matcher(request);
         if (read.matches()) {
@@ -69,16 +71,16 @@ final class HttpApi {
         return new Response(404, ROUTES);
     }
 
-    private Response change(String action, String item, long quantity) {
-        Inventory.Change command;
+    private Response change(String action, String item, long quantity, @Nullable String key) {
         try {
-            command = action.equals("restock")
+            Inventory.Change command = action.equals("restock")
                     ? new Inventory.Restock(item, quantity)
                     : new Inventory.Reserve(item, quantity);
+            // With a key, a repeated request gets the first reply instead of being applied again.
+            return await(key == null ? inventory.ask(command) : inventory.ask(key, command));
         } catch (IllegalArgumentException invalid) {
             return new Response(400, String.valueOf(invalid.getMessage()));
         }
-        return await(inventory.ask(command));
     }
 
     /** Waits at most murmuration.ask-timeout. */
@@ -92,12 +94,18 @@ final class HttpApi {
     }
 
     private static int statusOf(Throwable failure) {
+        if (failure instanceof NotAppliedException.KeyReused) {
+            return 422; // The key belongs to a different command.
+        }
+        if (failure instanceof NotAppliedException.FoldThrew) {
+            return 500; // A bug in the fold. Nothing changed.
+        }
         if (failure instanceof NotAppliedException.Rejected) {
             return 409; // The fold rejected the command.
         }
         if (failure instanceof NotAppliedException) {
             return 503; // Nothing changed, so a retry is safe.
         }
-        return 504; // OutcomeUnknownException: the command may have been applied.
+        return 504; // OutcomeUnknownException: the command may have been applied. Retry with the same key.
     }
 }

@@ -38,11 +38,12 @@ public record Inventory(Map<String, Long> stock) {
         }
     }
 
-    /** Every node runs the same folds in the same order, so they must not throw, read a clock or perform I/O. */
+    /** Every node runs the same folds in the same order, so they must not read a clock or perform I/O. */
     public static StateMachine<Inventory> machine() {
         return StateMachine.startingFrom(new Inventory(Map.of()))
                 .on(Restock.class, (inventory, restock, meta) -> inventory.add(restock.item(), restock.quantity()))
                 .on(Reserve.class, (inventory, reserve, meta) -> inventory.add(reserve.item(), -reserve.quantity()))
+                .rejectingOnException() // A fold that throws rejects its command, instead of stopping every node.
                 .covering(Change.class);
     }
 
