@@ -2,8 +2,6 @@ package io.murmuration.bootstrap;
 
 import io.murmuration.Group;
 import io.murmuration.Replica;
-import io.murmuration.machine.Command;
-import java.time.Duration;
 
 /** The code samples of {@code docs/guide/getting-started.md}. */
 final class ServiceSamples {
@@ -17,18 +15,4 @@ final class ServiceSamples {
         });
     }
     // sample main ends
-
-    // sample tick begins
-    static void eachSecond(MurmurationNode node, Replica<?> group, Command<?> tick) {
-        Duration second = Duration.ofSeconds(1);
-        Runnable ask = () -> group.status().thenAccept(status -> {
-            if (status.role().equals("leader")) {
-                group.ask(tick);
-            }
-        });
-        node.system()
-                .scheduler()
-                .scheduleWithFixedDelay(second, second, ask, node.system().executionContext());
-    }
-    // sample tick ends
 }
