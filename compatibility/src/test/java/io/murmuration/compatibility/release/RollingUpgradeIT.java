@@ -70,7 +70,7 @@ final class RollingUpgradeIT {
                 restart(n1, null);
                 restart(n3, null);
                 nodes.forEach(
-                        node -> await().atMost(LONG).until(() -> status(node).contains("featureLevel=2")));
+                        node -> await().atMost(LONG).until(() -> status(node).contains("featureLevel=3")));
                 assertThat(ask(n2, "add-ordered")).isEqualTo("done [c, b, a]");
                 awaitSnapshotOf(n2);
 
