@@ -100,6 +100,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     /** Why the replica last stopped. Kept until a command is answered, because it may restart and fail again. */
     private String lastFailure = "";
 
+    /** Outlasts {@link #lastFailure}, because other nodes answer commands while this replica has no state. */
+    private String lastStop = "";
+
     private String closeReason = "The Gateway has been stopped.";
 
     private Gateway(
@@ -331,8 +334,13 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         role = down.role();
         why = down.why();
         lastFailure = role.equals("stopped") ? why : lastFailure;
+        lastStop = role.equals("stopped") ? why : lastStop;
         subscriptions.down();
         return drive(down);
+    }
+
+    private String trouble() {
+        return activity.sample().applied == 0 ? lastStop : lastFailure;
     }
 
     private Behavior<GatewayMessage> onAskStatus(GatewayMessage.AskStatus ask) {
@@ -341,8 +349,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             StatusReplies parts = StatusReplies.down(group, id, settings, role, why, settings.founders());
             ask.parts().complete(parts.with(client.view(System.nanoTime())));
         } else {
-            StatusReplies parts =
-                    StatusReplies.running(group, id, settings, lastFailure, client.view(System.nanoTime()));
+            StatusReplies parts = StatusReplies.running(group, id, settings, trouble(), client.view(System.nanoTime()));
             StatusActor.spawn(getContext(), parts, replica, ask.parts());
         }
         return this;

@@ -150,7 +150,9 @@ public final class Explainer {
         long applied = machine.applied();
         long waits = log.commit() - applied;
         if (!machine.hasState()) {
-            own(Kind.NOT_APPLIED, StatusReplies.NO_STATE);
+            own(
+                    Kind.NOT_APPLIED,
+                    StatusReplies.NO_STATE + (replies.trouble().isEmpty() ? "" : " " + replies.restartNotice()));
         } else if (machine.managed().waits().copyingMillis() >= 0) {
             copying(machine.managed().waits().copyingMillis() * 1_000_000, log);
         } else if (machine.paused() && waits > 0 && election.health().fold() >= replies.timeoutNanos()) {
@@ -415,9 +417,14 @@ public final class Explainer {
 
     /** Not a finding: an upgrade may be in progress, or an operator may hold the activation back. */
     private static String activation(LogView.@Nullable Leading leading) {
-        return leading == null || leading.holdingBack().isEmpty()
+        return leading == null
                 ? ""
-                : " The next feature level waits for " + String.join(", ", leading.holdingBack()) + ".";
+                : waitsFor("feature level", leading.holdingBack())
+                        + waitsFor("machine version", leading.holdingVersionBack());
+    }
+
+    private static String waitsFor(String what, List<String> nodes) {
+        return nodes.isEmpty() ? "" : " The next " + what + " waits for " + String.join(", ", nodes) + ".";
     }
 
     private void own(Kind kind, String sentence) {

@@ -81,6 +81,8 @@ final class AppliedState<S> {
 
     /** Replaces the state with a snapshot's. */
     void restore(Image<?> image) {
+        MachineVersions.requireImplemented(
+                group, image.last().index(), machine.options(), image.managed().version());
         state = stateOf(image);
         applied = image.last();
         time = image.time();
