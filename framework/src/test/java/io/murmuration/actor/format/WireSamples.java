@@ -164,6 +164,8 @@ public final class WireSamples {
         bodies.put("Control to delete", new ClientRpc.Control(LIFE, 13, new Order.DeleteGroup(), 1, null));
         bodies.put("ConfirmLevel", new LogRpc.ConfirmLevel(3, 2));
         bodies.put("LevelConfirmed", new LogRpc.LevelConfirmed(3, 2, 1));
+        bodies.put("ConfirmLevel with the machine version", new LogRpc.ConfirmLevel(3, 2, true));
+        bodies.put("LevelConfirmed with the machine version", new LogRpc.LevelConfirmed(3, 2, 3, 7));
         bodies.put(
                 "AppendEntries with an activation", new LogRpc.AppendEntries(3, 9, new EntryId(6, 3), activation(), 6));
         bodies.put("SnapshotWanted", new SnapshotRpc.SnapshotWanted(4096));

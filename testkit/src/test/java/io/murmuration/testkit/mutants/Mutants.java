@@ -42,6 +42,7 @@ final class Mutants {
         all.addAll(DepartureMutants.gone());
         all.addAll(UpgradeMutants.activation());
         all.addAll(UpgradeMutants.pausing());
+        all.addAll(VersionMutants.activation());
         all.addAll(IncidentMutants.forks());
         all.addAll(IncidentMutants.groups());
         all.addAll(RetryMutants.retries());

@@ -19,8 +19,8 @@ final class UpgradeMutants {
                                 "a member that was rolled back is locked out")
                         .patch(
                                 ACTIVATION,
-                                "int level = lowest(confirmed, FeatureLevel.BASE);",
-                                "int level = lowest(announced, FeatureLevel.BASE);")
+                                "Support common = lowest(confirmed, Support.NONE);",
+                                "Support common = lowest(announced, Support.NONE);")
                         .inWorldsWith(UPGRADES)
                         .caughtBy("FEATURE_LEVEL"),
                 Mutant.of("activates without learners", "feature levels", "a learner on an older build is locked out")
