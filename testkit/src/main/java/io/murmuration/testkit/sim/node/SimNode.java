@@ -55,6 +55,9 @@ public final class SimNode {
 
     private long deletedAt;
 
+    /** The index of an entry that this process could not fold, or 0. */
+    private long unfoldable;
+
     /**
      * What an operator has configured.
      *
@@ -101,6 +104,7 @@ public final class SimNode {
         gateway = null;
         pendingHalt = null;
         deletedAt = 0;
+        unfoldable = 0;
         disk.crash(kept);
         if (ended != null) {
             ended.open().forEach(call -> end(call, SimCall.Status.UNKNOWN, 0, "the process died"));
@@ -135,6 +139,16 @@ public final class SimNode {
             post(ActorKind.GROUP, ActorKind.GATEWAY, new GatewayMessage.ReplicaDown("stopped", why));
             stoppedIfIdle();
         });
+    }
+
+    /** Restarts the replica without a state, until it has a snapshot that includes the entry. */
+    void replaceState(long index, String why) {
+        unfoldable = index;
+        stopReplica(why);
+    }
+
+    long unfoldable() {
+        return unfoldable;
     }
 
     /** Restarts the replica in the halted state. */

@@ -8,6 +8,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.GroupDriver;
 import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.founding.Founding;
 import io.murmuration.core.founding.HaltedReplica;
 import io.murmuration.core.model.Blocks;
@@ -94,7 +95,7 @@ final class SimReplica extends SimActor implements GroupDriver.Host {
 
     void receive(ActorKind to, Object message) {
         if (to != ActorKind.GROUP) {
-            Objects.requireNonNull(actors).receive(to, message);
+            toActor(Objects.requireNonNull(actors), to, message);
         } else if (message instanceof GroupMessage.Relieved || message instanceof GroupMessage.CommitNoted || leaving) {
             whileLeaving(message);
         } else if (erasing || tombstone != null) {
@@ -114,6 +115,18 @@ final class SimReplica extends SimActor implements GroupDriver.Host {
             node.stopReplica(restart.why());
         } else {
             driver.receive((GroupMessage) message);
+        }
+    }
+
+    private void toActor(SimReplicaActors running, ActorKind to, Object message) {
+        try {
+            running.receive(to, message);
+        } catch (FoldFailed failure) {
+            Members members = running.log().members().inForce();
+            if (!failure.needsSnapshot(node.group().machine().options(), members, node.name())) {
+                throw failure;
+            }
+            node.replaceState(failure.index(), failure.problem());
         }
     }
 
@@ -150,6 +163,9 @@ final class SimReplica extends SimActor implements GroupDriver.Host {
         point = snapshot == null
                 ? StartingPoint.of(driver.journal(), EntryId.NONE, Members.NONE)
                 : StartingPoint.of(driver.journal(), snapshot.last(), snapshot.members());
+        if ((snapshot == null ? 0 : snapshot.last().index()) < node.unfoldable()) {
+            point = StartingPoint.withoutState(driver.journal());
+        }
         newest = point.state() == StartingPoint.State.SNAPSHOT ? snapshot : null;
         driver.startFrom(point, node.pendingHalt());
     }

@@ -86,7 +86,8 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         }
         if (point.state() == StartingPoint.State.LOST) {
             log.machineWithoutState();
-            firstMessages.put(ActorKind.SNAPSHOTS, SnapshotsMessage.Seed.of(journal, replica.self()));
+            firstMessages.put(
+                    ActorKind.SNAPSHOTS, SnapshotsMessage.Seed.of(journal, replica.self(), node.unfoldable()));
         }
         firstMessages.put(ActorKind.MACHINE, new Message.Start());
         firstMessages.put(ActorKind.ELECTION, new Message.Start());
@@ -138,7 +139,8 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                         codec::featureLevel,
                         codec::partsOf,
                         Map.of(),
-                        node.group().machine().options().needsDryRun()));
+                        node.group().machine().options().needsDryRun(),
+                        node.group().machine().options().version()));
     }
 
     private Held held(ReplicaId replica, Snapshot stored) {
