@@ -32,7 +32,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = "Measures a replicated counter on local processes, each with its own journal and real fsyncs."
                 + " \"run journal\" measures the journal alone, \"run state\" large states, \"run rules\" single steps,"
-                + " \"run outage\" failover and catch-up, and \"run compare\" other systems.")
+                + " \"run outage\" failover and catch-up, \"run features\" timers, keys and dry runs,"
+                + " \"run baseline\" another build, and \"run compare\" other systems.")
 final class CounterBenchmark implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();

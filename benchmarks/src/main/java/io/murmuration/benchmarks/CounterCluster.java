@@ -56,6 +56,11 @@ final class CounterCluster implements AutoCloseable {
     record Setup(int nodes, int groups, boolean client, Path folder, List<String> jvm, Map<String, String> settings) {}
 
     CounterCluster(Setup setup) {
+        this(setup, CounterNode.class);
+    }
+
+    /** Creates a cluster whose nodes run another program. */
+    CounterCluster(Setup setup, Class<?> main) {
         cluster = JvmCluster.createIn(setup.folder());
         cluster.options(setup.jvm().toArray(String[]::new));
         this.setup = setup;
@@ -67,7 +72,7 @@ final class CounterCluster implements AutoCloseable {
             addresses.add("n" + i + "=127.0.0.1:" + ports.get(i));
         }
         for (String name : names) {
-            nodes.add(cluster.node(name, CounterNode.class, options(name, names, addresses, setup)));
+            nodes.add(cluster.node(name, main, options(name, names, addresses, setup)));
         }
         if (setup.client()) {
             addresses.add(CLIENT + "=127.0.0.1:" + ports.get(0));

@@ -103,7 +103,7 @@ final class CounterLoad {
         return operation.local() ? group.local().get() : group.read().get();
     }
 
-    private static String json(Recorder.Measured measured) {
+    static String json(Recorder.Measured measured) {
         try {
             return JSON.writeValueAsString(measured);
         } catch (JsonProcessingException e) {
