@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 final class DemoIT {
     @Test
-    void passesFromAnyDirectoryAndLeavesNoFiles(@TempDir Path directory) throws Exception {
+    void passesFromAnyDirectoryAndDeletesItsFiles(@TempDir Path directory) throws Exception {
         Path output = directory.resolve("output");
         Path temporary = Files.createDirectory(directory.resolve("temporary"));
         ProcessBuilder builder = new ProcessBuilder(
@@ -31,7 +31,8 @@ final class DemoIT {
             assertThat(ended).as(printed).isTrue();
             assertThat(demo.exitValue()).as(printed).isZero();
             assertThat(printed).containsSubsequence("Killed the leader", "Restarting all three nodes", "\nOK: ");
-            assertThat(temporary).isEmptyDirectory();
+            // FreePorts shares this empty file with other JVMs, so none of them may delete it.
+            assertThat(temporary.toFile().list()).containsExactly("murmuration-ports.lock");
         } finally {
             demo.destroyForcibly(); // Its nodes exit with it.
         }
