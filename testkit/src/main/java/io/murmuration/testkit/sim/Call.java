@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param index the log index at which it took effect or read the state; 0 if unknown
  * @param folded the log index at which a replica was seen to apply it, even if the caller never learned that; 0 if none
  *     was
- * @param answer the reply, or the state that was read; null if the call was rejected or refused, or its outcome is
- *     unknown
+ * @param answer the reply, or the state that was read; null if the call was rejected or refused, its outcome is
+ *     unknown, its reply type is {@code Void}, or the reply of its key is no longer retained
  * @param reason why the call was rejected or refused, or why its outcome is unknown; null if there is an answer
+ * @param key the idempotency key, or null. A retry is a call of its own, with the index and answer of the first
+ * @param rejection the value of a typed rejection, or null
  * @since 0.1.0
  */
 public record Call(
@@ -38,12 +40,32 @@ public record Call(
         long index,
         long folded,
         @Nullable Object answer,
-        @Nullable String reason) {
+        @Nullable String reason,
+        @Nullable String key,
+        @Nullable Object rejection) {
+
+    /** Creates a call without an idempotency key or a typed rejection. */
+    public Call(
+            String group,
+            int caller,
+            String node,
+            @Nullable Command<?> command,
+            boolean local,
+            Duration called,
+            Duration ended,
+            Outcome outcome,
+            long index,
+            long folded,
+            @Nullable Object answer,
+            @Nullable String reason) {
+        this(group, caller, node, command, local, called, ended, outcome, index, folded, answer, reason, null, null);
+    }
+
     /** How a call ends. */
     public enum Outcome {
         /** The command took effect, or the read returned a state. */
         ANSWERED,
-        /** The fold rejected the command. */
+        /** The fold rejected the command or threw, or another command had its idempotency key. */
         REJECTED,
         /** The call had no effect and never will. */
         NOT_APPLIED,
@@ -55,8 +77,14 @@ public record Call(
         boolean answered = call.status == SimCall.Status.OK;
         Object told = call.answer;
         String reason = null;
+        SimCall.Status status = call.status;
         if (told instanceof Reply.Declined declined) {
             reason = declined.reason();
+        } else if (told instanceof Reply.Aborted aborted) {
+            reason = aborted.why();
+            status = aborted.cause() == Reply.Aborted.Cause.BACKLOG_FULL ? SimCall.Status.FAILED : status;
+        } else if (Reply.Unencodable.EVICTED.equals(told)) {
+            told = null;
         } else if (!answered) {
             reason = told == null ? "The run ended first." : told.toString();
         }
@@ -68,11 +96,13 @@ public record Call(
                 call.local,
                 Duration.ofNanos(call.calledAt),
                 Duration.ofNanos(call.endedAt),
-                outcome(call.status, reason != null),
+                outcome(status, reason != null),
                 call.index,
                 call.foldedAt,
                 reason == null ? told : null,
-                reason);
+                reason,
+                call.key,
+                call.rejection);
     }
 
     private static Outcome outcome(SimCall.Status status, boolean declined) {

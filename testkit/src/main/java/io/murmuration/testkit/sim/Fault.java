@@ -76,12 +76,15 @@ public enum Fault {
     FEW_SESSIONS,
     /**
      * Not a fault: nodes restart with builds that allow a higher or lower feature level, until all allow the higher
-     * one.
+     * one. They also mix the releases of {@link SimulatedCluster#upgradingTo}.
      */
     UPGRADE,
     /** Not a fault: snapshots pause the applying of commands, as they do for a state with mutable collections. */
     MUTABLE_STATE,
-    /** Not a fault: a new group activates the latest feature level. Otherwise it uses only the protocol of level 0. */
+    /**
+     * Not a fault: a new group activates the latest feature level. Otherwise it uses only the protocol of level 0,
+     * unless its state machine needs more.
+     */
     LATEST_LEVEL,
     /** After the main run, and without affecting its history: a node is restored from an older copy of its disk. */
     RESTORE_FROM_COPY,
@@ -96,5 +99,11 @@ public enum Fault {
     /** After the main run: a backup is restored into a new group, while members of the old one may keep running. */
     RESTORE_BACKUP,
     /** After the main run: the group is recovered from one survivor, and its old members may return. */
-    LOST_MAJORITY
+    LOST_MAJORITY,
+    /**
+     * The receiver of effects is slow, fails, hangs, or performs an effect and loses the acknowledgement.
+     *
+     * @since 0.1.0
+     */
+    UNRELIABLE_RECEIVER
 }

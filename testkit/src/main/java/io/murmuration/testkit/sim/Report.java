@@ -22,6 +22,7 @@ import java.util.Map;
  * @param silences how often a quiescent replica was notified that a node it relied on was unreachable
  * @param faults the number of faults, excluding those that affect a single message, effect or fsync
  * @param digest a hash of all events, which is equal for identical runs
+ * @param coverage how often the run exercised timers, effects and idempotency keys
  * @since 0.1.0
  */
 public record Report(
@@ -36,8 +37,45 @@ public record Report(
         long dozes,
         long silences,
         long faults,
-        long digest) {
+        long digest,
+        Coverage coverage) {
     static final Report NOTHING = new Report(0, 0, 0, Duration.ZERO, 0, 0, 0, 0, 0, 0, 0, 0);
+
+    /** Creates the report of a run without timers, effects or idempotency keys. */
+    public Report(
+            long seed,
+            long groups,
+            long steps,
+            Duration simulated,
+            long answered,
+            long failed,
+            long unknown,
+            long leaders,
+            long dozes,
+            long silences,
+            long faults,
+            long digest) {
+        this(
+                seed,
+                groups,
+                steps,
+                simulated,
+                answered,
+                failed,
+                unknown,
+                leaders,
+                dozes,
+                silences,
+                faults,
+                digest,
+                Coverage.NONE);
+    }
+
+    Report with(Coverage covered) {
+        return new Report(
+                seed, groups, steps, simulated, answered, failed, unknown, leaders, dozes, silences, faults, digest,
+                covered);
+    }
 
     /** Returns the totals of both reports. */
     Report plus(Report other) {
@@ -53,7 +91,8 @@ public record Report(
                 dozes + other.dozes,
                 silences + other.silences,
                 faults + other.faults,
-                digest ^ other.digest);
+                digest ^ other.digest,
+                coverage.plus(other.coverage));
     }
 
     static Report of(long seed, Simulation simulation, long digest) {

@@ -11,20 +11,23 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 
 /** Runs many seeds of one cluster in parallel. The runs share no mutable state. */
 final class SeedRunner {
     /** The search stops after this many violations, which are enough to diagnose a problem. */
     private static final int VIOLATIONS_MAX = 3;
 
-    private final SimulatedCluster<?> cluster;
-    private final Workload workload;
+    private final LongFunction<Report> simulation;
     private final int threads;
     private final List<Violation> violations = new CopyOnWriteArrayList<>();
 
     SeedRunner(SimulatedCluster<?> cluster, Workload workload, int threads) {
-        this.cluster = cluster;
-        this.workload = workload;
+        this(seed -> cluster.seed(seed).run(workload), threads);
+    }
+
+    SeedRunner(LongFunction<Report> simulation, int threads) {
+        this.simulation = simulation;
         this.threads = threads;
     }
 
@@ -50,7 +53,7 @@ final class SeedRunner {
                     "%,d seeds with %,d groups passed in %,.1f s: %,d steps (%,.0f per second), %,d s simulated"
                             + " (%,.0f times real time), %,d faults besides single messages, %,d terms with a leader,"
                             + " %,d quiescent periods, %,d of them ended by an unreachable node; calls: %,d answered,"
-                            + " %,d refused, %,d of unknown outcome",
+                            + " %,d refused, %,d of unknown outcome%n%s",
                     seeds,
                     total.groups(),
                     seconds,
@@ -64,7 +67,8 @@ final class SeedRunner {
                     total.silences(),
                     total.answered(),
                     total.failed(),
-                    total.unknown());
+                    total.unknown(),
+                    total.coverage());
         }
     }
 
@@ -100,7 +104,7 @@ final class SeedRunner {
 
     private Sum run(long seed, Sum before) {
         try {
-            return before.plus(new Sum(1, cluster.seed(seed).run(workload), Duration.ZERO));
+            return before.plus(new Sum(1, simulation.apply(seed), Duration.ZERO));
         } catch (Violation violation) {
             violations.add(violation);
             return before;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * The simulator's command line. Runs one seed, optionally with its trace, or a range of seeds, on a built-in state
- * machine of registers.
+ * machine.
  */
 @Command(
         name = "simulate",
@@ -41,6 +42,12 @@ final class Simulate implements Callable<Integer> {
 
     @Option(names = "--trace", description = "Print each event of --seed.")
     private boolean trace;
+
+    @Option(
+            names = "--machine",
+            paramLabel = "NAME",
+            description = "REGISTERS, or JOBS with timers, effects and keys (default: MIXED, chosen by each seed).")
+    private BuiltInMachine machine = BuiltInMachine.MIXED;
 
     @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default: ${DEFAULT-VALUE}).")
     private int nodes = 5;
@@ -97,12 +104,13 @@ final class Simulate implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        SimulatedCluster<?> cluster = cluster();
+        // Refuses invalid options before any thread starts.
+        var unused = configured(SimulatedCluster.of(Registers.machine()));
         if (threads < 1) {
             throw new ParameterException(spec.commandLine(), "--threads takes at least 1, not " + threads + ".");
         }
         if (seed != null) {
-            return one(cluster.seed(seed));
+            return one(seed);
         }
         if (trace) {
             throw new ParameterException(spec.commandLine(), "--trace shows one seed; name it with --seed N.");
@@ -116,14 +124,12 @@ final class Simulate implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--seeds takes the lower number first, not " + seeds + ".");
         }
-        return many(cluster, Long.parseLong(ends[0]), Long.parseLong(ends[1]));
+        return many(Long.parseLong(ends[0]), Long.parseLong(ends[1]));
     }
 
-    private SimulatedCluster<?> cluster() {
+    private SimulatedCluster<?> configured(SimulatedCluster<?> plain) {
         try {
-            SimulatedCluster<?> cluster = SimulatedCluster.of(Registers.machine())
-                    .withoutEncoding()
-                    .nodes(nodes)
+            SimulatedCluster<?> cluster = plain.nodes(nodes)
                     .callers(callers)
                     .lasting(Duration.ofSeconds(seconds))
                     .syncDelay(Duration.ofMillis(syncDelayMillis))
@@ -134,14 +140,14 @@ final class Simulate implements Callable<Integer> {
         }
     }
 
-    private int one(SimulatedCluster<?> cluster) {
-        SimulatedCluster<?> traced =
-                trace ? cluster.trace(line -> spec.commandLine().getOut().println(line)) : cluster;
+    private int one(long chosen) {
+        UnaryOperator<SimulatedCluster<?>> traced = cluster -> configured(
+                trace ? cluster.trace(line -> spec.commandLine().getOut().println(line)) : cluster);
         if (trace) {
             print(Trace.heading());
         }
         try {
-            print(traced.run(Registers::next).toString());
+            print(machine.run(chosen, traced).toString());
             return 0;
         } catch (Violation violation) {
             print(String.valueOf(violation.getMessage()));
@@ -151,8 +157,8 @@ final class Simulate implements Callable<Integer> {
         }
     }
 
-    private int many(SimulatedCluster<?> cluster, long from, long to) throws InterruptedException {
-        SeedRunner run = new SeedRunner(cluster, Registers::next, threads);
+    private int many(long from, long to) throws InterruptedException {
+        SeedRunner run = new SeedRunner(each -> machine.run(each, this::configured), threads);
         SeedRunner.Sum sum = run.run(from, to);
         for (Violation violation : run.violations()) {
             print(String.valueOf(violation.getMessage()));

@@ -1,6 +1,11 @@
 package io.murmuration.testkit.sim;
 
+import io.murmuration.DeliverySettings;
+import io.murmuration.EffectHandler;
+import io.murmuration.Group;
 import io.murmuration.core.model.Codec;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.ProductionCodec;
 import io.murmuration.testkit.sim.node.SimGroup;
@@ -8,16 +13,20 @@ import io.murmuration.testkit.sim.node.StateInvariant;
 import io.murmuration.testkit.sim.node.Trace;
 import io.murmuration.testkit.sim.random.GroupProfile;
 import io.murmuration.testkit.sim.random.RunningGroup;
+import io.murmuration.testkit.sim.random.SimApplication;
 import io.murmuration.testkit.sim.random.Simulation;
 import io.murmuration.testkit.sim.random.ViolationReports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The state machine must be deterministic, and the simulator detects a fold that reads a clock. Replies need an
  * {@code equals} and a {@code hashCode} that compare contents, as records have. Every command, reply and snapshot must
  * survive encoding and decoding with the {@link ProductionCodec}.
+ *
+ * <p>A state machine with timers, effects, idempotency keys, a version or {@code rejectingOnException} runs at the
+ * latest feature level. Timers are not declared, so the first one may make the run start again from its beginning.
  *
  * @param <S> the type of the state; it needs an {@code equals} that compares contents
  * @since 0.1.0
@@ -59,13 +71,17 @@ public final class SimulatedCluster<S> {
     private Duration electionTimeout = Duration.ofMillis(500);
     private Duration syncDelay = Duration.ZERO;
     private List<StateInvariant> invariants = List.of();
+    private List<StateMachine<?>> releases;
+    private Map<Class<?>, EffectHandler<?>> handlers = Map.of();
+    private @Nullable BiFunction<RandomGenerator, Command<?>, @Nullable String> keys;
     private @Nullable Consumer<String> trace;
     private @Nullable Consumer<Call> calls;
     /** Creates the codec that checks values; null for none. */
-    private @Nullable Supplier<Codec> codec;
+    private @Nullable Function<StateMachine<?>, Codec> codec;
 
     private SimulatedCluster(StateMachine<S> machine) {
         this.machine = machine;
+        this.releases = List.of(machine);
     }
 
     private SimulatedCluster<S> changed(Consumer<SimulatedCluster<S>> change) {
@@ -79,6 +95,9 @@ public final class SimulatedCluster<S> {
         copy.electionTimeout = electionTimeout;
         copy.syncDelay = syncDelay;
         copy.invariants = invariants;
+        copy.releases = releases;
+        copy.handlers = handlers;
+        copy.keys = keys;
         copy.trace = trace;
         copy.calls = calls;
         copy.codec = codec;
@@ -96,7 +115,7 @@ public final class SimulatedCluster<S> {
      */
     public static <S> SimulatedCluster<S> of(StateMachine<S> machine) {
         SimulatedCluster<S> cluster = new SimulatedCluster<>(machine);
-        cluster.codec = () -> ProductionCodec.of(machine);
+        cluster.codec = ProductionCodec::of;
         return cluster;
     }
 
@@ -107,7 +126,7 @@ public final class SimulatedCluster<S> {
      * @return a copy with that codec
      */
     public SimulatedCluster<S> encoding(Codec through) {
-        return changed(copy -> copy.codec = () -> through);
+        return changed(copy -> copy.codec = release -> through);
     }
 
     /**
@@ -236,6 +255,55 @@ public final class SimulatedCluster<S> {
     }
 
     /**
+     * Registers the handler of a type of effect, like {@link Group#handling}. An effect without one succeeds with no
+     * result. The simulator delays the handler, and with {@link Fault#UNRELIABLE_RECEIVER} loses requests and
+     * acknowledgements. Attempts time out after 2 T, and back off from T/10 to 2 T.
+     *
+     * @param type an effect's class, or a sealed interface of several
+     * @param handler called on the thread that calls {@link #run}, for all nodes and groups. It must return a completed
+     *     stage. An {@link AssertionError} ends the run, and any other failure is retried
+     * @param <E> the type of the effects
+     * @return a copy with the handler
+     * @throws IllegalArgumentException if the last release declares no such effect, or it has a handler already
+     * @since 0.1.0
+     */
+    public <E> SimulatedCluster<S> handling(Class<E> type, EffectHandler<? super E> handler) {
+        Group<?> group =
+                new Group<>("simulated", lastRelease(), handlers, DeliverySettings.DEFAULT).handling(type, handler);
+        return changed(copy -> copy.handlers = group.handlers());
+    }
+
+    /**
+     * Gives commands idempotency keys. A caller repeats such a command on any node: usually if it got no answer, and
+     * sometimes although it did.
+     *
+     * @param key returns a command's key, or null for none. It may use only the given source of randomness
+     * @return a copy with these keys
+     * @since 0.1.0
+     */
+    public SimulatedCluster<S> keyed(BiFunction<RandomGenerator, Command<?>, @Nullable String> key) {
+        return changed(copy -> copy.keys = key);
+    }
+
+    /**
+     * Adds a later release of the state machine. In runs with {@link Fault#UPGRADE}, each process starts with any of
+     * the releases, and with the last one once the faults end. Other runs use only the first.
+     *
+     * @param release folds like the earlier releases at their machine versions, except where those throw
+     * @return a copy with the additional release
+     * @since 0.1.0
+     */
+    public SimulatedCluster<S> upgradingTo(StateMachine<S> release) {
+        List<StateMachine<?>> more = new ArrayList<>(releases);
+        more.add(release);
+        return changed(copy -> copy.releases = List.copyOf(more));
+    }
+
+    private StateMachine<?> lastRelease() {
+        return releases.get(releases.size() - 1);
+    }
+
+    /**
      * Sets a listener that receives each event as one formatted line. Tracing is slow.
      *
      * @param listener called on the thread that calls {@link #run}
@@ -265,17 +333,35 @@ public final class SimulatedCluster<S> {
      * @throws IllegalArgumentException if a node would refuse the state machine's types
      */
     public Report run(Workload workload) {
+        boolean managed = keys != null
+                || releases.stream()
+                        .map(StateMachine::options)
+                        .anyMatch(options -> options.needsDryRun()
+                                || options.version() > 0
+                                || !options.retention().equals(MachineOptions.Retention.DEFAULT));
+        try {
+            return run(new SimApplication(workload, keys, handlers, managed));
+        } catch (SimApplication.UsesTimers found) {
+            if (trace != null) {
+                trace.accept("A fold has scheduled a timer, so the run starts again at the latest feature level.");
+            }
+            return run(new SimApplication(workload, keys, handlers, true));
+        }
+    }
+
+    private Report run(SimApplication application) {
         List<String> names =
                 IntStream.rangeClosed(1, nodes).mapToObj(number -> "n" + number).toList();
-        SimGroup group = SimGroup.of(names, machine, codec == null ? null : codec.get(), electionTimeout, invariants);
+        SimGroup group = SimGroup.of(
+                names, releases, codec == null ? null : codec.apply(lastRelease()), electionTimeout, invariants);
         Trace lines = new Trace(trace);
-        Simulation simulation = new Simulation(group, groups, faults, callers, workload, seed, lines);
+        Simulation simulation = new Simulation(group, groups, faults, callers, application, seed, lines);
         simulation.disks().delaySyncs(syncDelay.toNanos());
         checked(simulation, lines, () -> simulation.run(lasting().toNanos()), () -> reportCalls(simulation));
         reportCalls(simulation);
         Report report = Report.of(seed, simulation, lines.digest());
         checked(simulation, lines, simulation::runIncident, () -> {});
-        return report;
+        return report.with(Coverage.of(simulation.tally()));
     }
 
     private void checked(Simulation simulation, Trace lines, Runnable part, Runnable onViolation) {
@@ -289,7 +375,7 @@ public final class SimulatedCluster<S> {
                 reported.addSuppressed(thrown);
             }
             throw reported;
-        } catch (IllegalArgumentException refused) {
+        } catch (IllegalArgumentException | SimApplication.UsesTimers refused) {
             throw refused;
         } catch (RuntimeException | AssertionError | StackOverflowError broken) {
             throw new IllegalStateException(

@@ -15,7 +15,7 @@ public interface Workload {
      *
      * @param random the only source of randomness that may be used, so that the seed determines the whole run
      * @param caller the caller's number, from 0
-     * @return a new object for each call, because the simulator identifies calls by their command object
+     * @return a command, which may be a constant
      */
     Command<?> next(RandomGenerator random, int caller);
 }

@@ -7,14 +7,17 @@ import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
-/** Checks {@link Invariant#FEATURE_LEVEL} for one group. Not thread-safe. */
+/** Checks the activation of feature levels and machine versions in one group. Not thread-safe. */
 final class ActivationChecker {
 
     /** A confirmation is valid for one election timeout on the leader's clock, which may run slow. */
@@ -25,6 +28,9 @@ final class ActivationChecker {
     /** By node: when it last took a step while it allowed the latest level. */
     private final Map<String, Long> allowedAt = new HashMap<>();
 
+    /** By node and machine version: when it last took a step while its release had that version. */
+    private final Map<String, NavigableMap<Integer, Long>> supportedAt = new HashMap<>();
+
     private long committed;
     private int committedLevel = FeatureLevel.BASE;
 
@@ -34,6 +40,12 @@ final class ActivationChecker {
     }
 
     void stepped(SimNode node) {
+        int version = node.up() ? node.environment().machine(node).options().version() : 0;
+        if (version > 0) {
+            supportedAt
+                    .computeIfAbsent(node.name(), name -> new TreeMap<>())
+                    .put(version, node.environment().now());
+        }
         if (node.up() && node.environment().featureLevel(node) > FeatureLevel.BASE) {
             allowedAt.put(node.name(), node.environment().now());
         }
@@ -59,6 +71,15 @@ final class ActivationChecker {
                 stepped(node);
                 set.members().everyone().forEach(member -> requireAllowed(node, entry, member));
             }
+            if (entry.payload() instanceof Payload.MembersSet set
+                    && configurations.countedBy(node).stream()
+                            .anyMatch(before ->
+                                    before.machineVersion() < set.members().machineVersion())) {
+                stepped(node);
+                set.members()
+                        .everyone()
+                        .forEach(member -> requireSupported(node, set.members().machineVersion(), member));
+            }
         }
     }
 
@@ -77,6 +98,10 @@ final class ActivationChecker {
                 require(
                         group.codec().featureLevel(proposed.command()) <= committedLevel,
                         "The command at " + entry.id() + " needs a feature level that is not active.");
+            } else if (!(entry.payload() instanceof Payload.NoOp || entry.payload() instanceof Payload.OpenSession)) {
+                require(
+                        committedLevel >= FeatureLevel.MANAGED_STATE,
+                        EventFormatter.of(entry) + " needs a feature level that is not active.");
             }
         }
     }
@@ -90,6 +115,16 @@ final class ActivationChecker {
                                         * group.electionTimeout().toNanos(),
                 leader.name() + " activated a feature level at " + entry.id() + ", which " + member.node()
                         + " did not allow within the last election timeout.");
+    }
+
+    private void requireSupported(SimNode leader, int version, Peer member) {
+        double earliest = leader.environment().now()
+                - CONFIRMATION_TIMEOUTS * group.electionTimeout().toNanos();
+        if (supportedAt.getOrDefault(member.node(), new TreeMap<>()).tailMap(version).values().stream()
+                .noneMatch(at -> at >= earliest)) {
+            throw Invariant.MACHINE_VERSION.violatedBy(leader.name() + " activated machine version " + version
+                    + ", which " + member.node() + " did not support within the last election timeout.");
+        }
     }
 
     private static void require(boolean holds, String otherwise) {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.check;
 
+import io.murmuration.Delivery;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.election.Role;
@@ -40,13 +41,14 @@ public final class InvariantChecker implements SimObserver {
     private final HeartbeatBatchChecker heartbeatBatches = new HeartbeatBatchChecker();
     private final QuiescenceChecker quiescence;
     private final ActivationChecker activations;
+    private final ManagedChecker managed;
 
     /** By node: the commit index in its journal when its replica started. */
     private final Map<String, Long> recoveredCommit = new HashMap<>();
 
     public InvariantChecker(
             SimGroup group, QuiescenceChecker quiescence, CallLog callers, Consumer<SimCall> adminRequests) {
-        this(group, quiescence, callers, adminRequests, null);
+        this(group, quiescence, callers, adminRequests, null, new ManagedTally());
     }
 
     /** @param leadership checks the deadlines for leadership transfers, or null if the run has none */
@@ -55,7 +57,9 @@ public final class InvariantChecker implements SimObserver {
             QuiescenceChecker quiescence,
             CallLog callers,
             Consumer<SimCall> adminRequests,
-            @Nullable LeadershipChecker leadership) {
+            @Nullable LeadershipChecker leadership,
+            ManagedTally tally) {
+        this.managed = new ManagedChecker(group, tally);
         this.leadership = leadership;
         this.callers = callers;
         this.adminRequests = adminRequests;
@@ -120,6 +124,7 @@ public final class InvariantChecker implements SimObserver {
     @Override
     public void won(SimNode node, long term) {
         elections.won(node, term);
+        managed.won(node, term);
     }
 
     @Override
@@ -136,6 +141,7 @@ public final class InvariantChecker implements SimObserver {
     @Override
     public void taken(SimNode node, Image<?> image) {
         outcomes.taken(node, image);
+        managed.taken(node, image);
     }
 
     @Override
@@ -171,11 +177,23 @@ public final class InvariantChecker implements SimObserver {
     public void committed(SimNode node, List<Entry> entries) {
         logs.committed(node, entries);
         activations.committed(entries);
+        outcomes.committed(entries);
+        managed.committed(node, entries);
     }
 
     @Override
     public void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
         outcomes.folded(node, command, meta, before, result);
+        managed.folded(node, command, meta, result);
+    }
+
+    @Override
+    public void delivers(SimNode node, Object effect, Delivery delivery) {
+        managed.delivers(node, effect, delivery);
+    }
+
+    public ManagedChecker managed() {
+        return managed;
     }
 
     @Override
@@ -185,6 +203,7 @@ public final class InvariantChecker implements SimObserver {
             return;
         }
         outcomes.ended(call);
+        managed.ended(call);
         if (call.status == SimCall.Status.OK && call.command != null) {
             logs.requireDurable(call.index, "caller " + call.caller + " was told that " + call + " took effect");
         }
@@ -225,6 +244,7 @@ public final class InvariantChecker implements SimObserver {
         outcomes.stepped();
         logs.stepped(node);
         activations.stepped(node);
+        managed.stepped(node);
         configurations.stepped(node);
     }
 }

@@ -2,6 +2,8 @@ package io.murmuration.testkit.sim.check;
 
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
@@ -16,16 +18,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the results that clients receive against what the folds did. The first node to fold an index defines the
- * expected result, and all others must match it. Commands are compared by identity, since each call has its own object.
- * Not thread-safe.
+ * expected result, and all others must match it. The committed entry tells which call a fold belongs to, if any. Not
+ * thread-safe.
  */
 final class OutcomeChecker {
     private static final int FULL_CHECK_INDICES = 1_000;
@@ -33,10 +36,14 @@ final class OutcomeChecker {
     /** Must equal the Machine's limit. */
     private static final int REASON_CHARS_MAX = 4_096;
 
+    private static final Reply EVICTED_REJECTION = new Reply.Declined("The reason is no longer retained.");
+
     private final CallLog callers;
     private final List<StateInvariant> laws;
     private final List<@Nullable Folded> folded = new ArrayList<>();
-    private final IdentityHashMap<Command<?>, SimCall> calls = new IdentityHashMap<>();
+    private final SimGroup group;
+    private final List<Payload> log = new ArrayList<>();
+    private final Set<SimCall> calls = new HashSet<>();
     private final Map<Long, Image<?>> taken = new HashMap<>();
     private int known;
     private final Returned start;
@@ -55,10 +62,19 @@ final class OutcomeChecker {
     }
 
     OutcomeChecker(SimGroup group, CallLog callers) {
+        this.group = group;
         this.laws = group.laws();
         this.callers = callers;
         Object initial = group.machine().initial();
         this.start = new Returned(initial, initial.hashCode());
+    }
+
+    void committed(List<Entry> entries) {
+        for (Entry entry : entries) {
+            if (entry.index() == log.size() + 1) {
+                log.add(entry.payload());
+            }
+        }
     }
 
     void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
@@ -80,7 +96,11 @@ final class OutcomeChecker {
 
     private void check(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
         requireUnchanged(node, meta.index(), before, result.state());
-        if (result.reply() == null && result.reason() == null) {
+        SimCall call = callAt(meta.index());
+        if (call != null
+                && result.reply() == null
+                && result.reason() == null
+                && !node.environment().machine(node).repliesVoid(command)) {
             throw Invariant.TRUE_ANSWER.violatedBy("The fold replied null to " + command
                     + ", but a reply must not be null. Reply with a value, such as an Optional, or reject the"
                     + " command.");
@@ -93,7 +113,9 @@ final class OutcomeChecker {
         if (first == null) {
             folded.set(index, new Folded(command, meta, result));
             requireMonotonicTime(meta);
-            tookEffect(command, index);
+            if (call != null) {
+                tookEffect(call, index);
+            }
             requireInvariants(command, index, result.state());
         } else if (first.command() != command) {
             throw Invariant.STATE_MACHINE_SAFETY.violatedBy(node.name() + " applied " + command + " at index " + index
@@ -121,7 +143,9 @@ final class OutcomeChecker {
                         && known.members().equals(image.members())
                         && known.time().equals(image.time())
                         && known.chain() == image.chain()
-                        && known.sessions().equals(image.sessions()))) {
+                        && known.sessions().equals(image.sessions())
+                        && known.managed().effects().equals(image.managed().effects())
+                        && known.managed().keys().equals(image.managed().keys()))) {
             throw Invariant.SAME_STATE.violatedBy(node.name() + " took a snapshot at index " + index
                     + " that differs from another node's: " + image + " instead of " + known + "." + hint());
         }
@@ -145,7 +169,9 @@ final class OutcomeChecker {
     private static boolean isSame(Applied<?, ?> one, Applied<?, ?> other, long index) {
         return checksState(index)
                 ? one.equals(other)
-                : Objects.equals(one.reply(), other.reply()) && Objects.equals(one.reason(), other.reason());
+                : Objects.equals(one.reply(), other.reply())
+                        && Objects.equals(one.reason(), other.reason())
+                        && one.actions().equals(other.actions());
     }
 
     /** A fold that modifies its input state, instead of returning a new one, corrupts it for every other holder. */
@@ -172,8 +198,7 @@ final class OutcomeChecker {
         elapsed = meta.elapsed();
     }
 
-    private void tookEffect(Command<?> command, long index) {
-        SimCall call = callOf(command);
+    private void tookEffect(SimCall call, long index) {
         if (call.foldedAt != 0 && call.foldedAt != index) {
             throw Invariant.EXACTLY_ONCE.violatedBy(
                     call + " took effect at index " + call.foldedAt + " and again at " + index + ".");
@@ -201,27 +226,30 @@ final class OutcomeChecker {
         }
     }
 
-    private SimCall callOf(Command<?> command) {
+    /** The call whose command was committed at an index, or null if the entry belongs to no call. */
+    private @Nullable SimCall callAt(long index) {
+        Payload payload = payloadAt(index);
+        if (!((payload instanceof Payload.Aborted aborted ? aborted.original() : payload)
+                instanceof Payload.Proposed proposed)) {
+            return null;
+        }
         List<SimCall> history = callers.history();
         for (; known < history.size(); known++) {
-            SimCall call = history.get(known);
-            if (call.command != null) {
-                SimCall other = calls.put(call.command, call);
-                if (other != null) {
-                    throw new AssertionError(
-                            "Each call needs its own command object, but " + call.command + " was submitted twice.");
-                }
-            }
+            calls.add(history.get(known));
         }
-        SimCall call = calls.get(command);
-        if (call == null) {
-            throw Invariant.OWN_GROUP.violatedBy(command + " was applied, but no caller submitted it to this group.");
+        SimCall call = group.codec().callOf(proposed.command());
+        if (!calls.contains(call)) {
+            throw Invariant.OWN_GROUP.violatedBy(call + " was applied, but no caller submitted it to this group.");
         }
         return call;
     }
 
+    private @Nullable Payload payloadAt(long index) {
+        return index < 1 || index > log.size() ? null : log.get((int) index - 1);
+    }
+
     private static void requireHonest(SimCall call) {
-        if (call.status == SimCall.Status.FAILED && call.foldedAt != 0) {
+        if ((call.status == SimCall.Status.FAILED || call.answer instanceof Reply.Aborted) && call.foldedAt != 0) {
             throw Invariant.HONEST_OUTCOME.violatedBy("Caller " + call.caller + " was told that " + call
                     + " was not applied (" + call.answer + "), but it took effect at index " + call.foldedAt + ".");
         }
@@ -233,27 +261,49 @@ final class OutcomeChecker {
             return;
         }
         boolean write = call.command != null;
-        if (write ? call.index <= call.floor : call.index < call.floor) {
+        SimCall logged = write ? callAt(call.index) : null;
+        call.deduplicated = logged != null && logged != call && call.key != null && call.key.equals(logged.key);
+        if (logged != null
+                && call.deduplicated
+                && (call.foldedAt != 0 || !Objects.equals(call.command, logged.command))) {
+            throw Invariant.KEY_ONCE.violatedBy(call + " received the reply to " + logged + ".");
+        }
+        if (!call.deduplicated && (write ? call.index <= call.floor : call.index < call.floor)) {
             throw Invariant.REAL_TIME.violatedBy(call + " took effect at index " + call.index + ", but index "
                     + call.floor + " was already committed when the call began.");
         }
-        if (write) {
-            requireTrue(call);
+        if (call.answer instanceof Reply.Aborted aborted) {
+            requireAborted(call, aborted, logged == call || call.deduplicated);
+        } else if (write) {
+            requireTrue(call, logged == call || call.deduplicated);
         }
     }
 
-    private void requireTrue(SimCall call) {
+    /** {@link ManagedChecker} checks that a refused key belongs to another command. */
+    private void requireAborted(SimCall call, Reply.Aborted told, boolean own) {
+        boolean logged = payloadAt(call.index) instanceof Payload.Aborted aborted
+                && aborted.reply().cause() == told.cause();
+        boolean keyReused = told.cause() == Reply.Aborted.Cause.KEY_REUSED && call.key != null && !call.deduplicated;
+        if (!own || !(logged || keyReused)) {
+            throw Invariant.TRUE_ANSWER.violatedBy("Caller " + call.caller + " received " + told + " for " + call
+                    + ", but index " + call.index + " holds " + payloadAt(call.index) + ".");
+        }
+    }
+
+    private void requireTrue(SimCall call, boolean own) {
         Folded at = call.index < folded.size() ? folded.get((int) call.index) : null;
-        if (at == null || at.command() != call.command) {
+        if (at == null || !own) {
             throw Invariant.TRUE_ANSWER.violatedBy("Caller " + call.caller + " was told that " + call
                     + " took effect at index " + call.index + ", but " + (at == null ? "nothing" : at.command())
                     + " was applied there.");
         }
         Applied<?, ?> result = at.result();
         boolean same = call.answer instanceof Reply.Declined declined
-                ? isReason(declined.reason(), result.reason())
-                : Objects.equals(call.answer, result.reply());
-        if (!same) {
+                ? isReason(declined.reason(), result.reason()) && Objects.equals(call.rejection, result.rejection())
+                : result.reason() == null && Objects.equals(call.answer, result.reply());
+        // A full table of keys drops replies, but keeps whether each was a rejection.
+        Reply evicted = result.reason() == null ? Reply.Unencodable.EVICTED : EVICTED_REJECTION;
+        if (!same && !(call.deduplicated && evicted.equals(call.answer))) {
             throw Invariant.TRUE_ANSWER.violatedBy("Caller " + call.caller + " received " + call.answer + " for " + call
                     + ", but the fold returned " + result + ".");
         }

@@ -1,9 +1,13 @@
 package io.murmuration.testkit.sim.check;
 
+import io.murmuration.Delivery;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -36,6 +40,7 @@ public final class SuccessorChecker implements SimObserver {
     /** The successor's state at its start and after each command. */
     private final NavigableMap<Long, Object> states = new TreeMap<>();
 
+    private final ManagedChecker managed;
     private @Nullable RestorePoint point;
 
     /** The group that has elected a leader. A founder that is restored again may leave behind others that cannot. */
@@ -45,13 +50,15 @@ public final class SuccessorChecker implements SimObserver {
     private long highestNew;
 
     /** @param commit the index up to which the original group has committed */
-    public SuccessorChecker(UUID original, long commit) {
+    public SuccessorChecker(UUID original, long commit, ManagedChecker managed) {
+        this.managed = managed;
         predecessors.add(original);
         highestOld = commit;
     }
 
     /** A group is to start at this point with this state. An earlier successor becomes a predecessor. */
-    public void expect(RestorePoint start, Object state) {
+    public void expect(RestorePoint start, Object state, LogTime time, ManagedState inherited) {
+        managed.expect(start, time, state, inherited);
         predecessors.addAll(start.predecessors().groups());
         highestOld = Math.max(highestOld, highestNew);
         highestNew = 0;
@@ -105,6 +112,7 @@ public final class SuccessorChecker implements SimObserver {
 
     @Override
     public void won(SimNode node, long term) {
+        managed.won(node, term);
         if (!hasStarted(node)) {
             return;
         }
@@ -120,6 +128,7 @@ public final class SuccessorChecker implements SimObserver {
 
     @Override
     public void committed(SimNode node, List<Entry> entries) {
+        managed.committed(node, entries);
         for (Entry entry : entries) {
             if (!hasStarted(node)) {
                 highestOld = Math.max(highestOld, entry.index());
@@ -144,10 +153,22 @@ public final class SuccessorChecker implements SimObserver {
             requireState(node, meta.index() - 1, before);
             states.putIfAbsent(meta.index(), result.state());
         }
+        managed.folded(node, command, meta, result);
+    }
+
+    @Override
+    public void delivers(SimNode node, Object effect, Delivery delivery) {
+        managed.delivers(node, effect, delivery);
+    }
+
+    @Override
+    public void taken(SimNode node, Image<?> image) {
+        managed.taken(node, image);
     }
 
     @Override
     public void stepped(SimNode node) {
+        managed.stepped(node);
         groups.compute(node.name(), (name, known) -> groupOf(node));
         ReplicatedLog log = node.log();
         Machine<?> machine = node.machine();

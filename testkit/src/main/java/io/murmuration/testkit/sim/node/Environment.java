@@ -1,10 +1,13 @@
 package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The network, timers and disk scheduling of a simulated node. The implementation decides when and whether each event
@@ -71,6 +74,24 @@ public interface Environment {
     default int featureLevel(SimNode node) {
         return FeatureLevel.BASE;
     }
+
+    /** The release of the state machine that a node's current process runs. */
+    default StateMachine<?> machine(SimNode node) {
+        return node.group().machine();
+    }
+
+    /** Creates the runner of a new replica's effect handlers, or returns null if there are none. */
+    default @Nullable EffectRunner effects(SimNode node) {
+        return null;
+    }
+
+    /** Whether a replica may get an entry that no dry run of its own release and history has accepted. */
+    default boolean mayFailToFold(SimNode node) {
+        return true;
+    }
+
+    /** A fold has scheduled a timer or emitted an effect. */
+    default void acts() {}
 
     /** The election settings of a node. */
     default ElectionSettings election(SimNode node, Duration timeout) {

@@ -6,6 +6,7 @@ import io.murmuration.core.election.Election;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Payload;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -39,13 +40,18 @@ public final class EventFormatter {
     }
 
     public static String of(Entry entry) {
-        String what = "";
-        if (entry.payload() instanceof Payload.Proposed proposed) {
-            what = " serial " + proposed.session() + ":" + proposed.serial();
-        } else if (!(entry.payload() instanceof Payload.NoOp)) {
-            what = " " + entry.payload().getClass().getSimpleName();
+        return entry.id() + contents(entry.payload());
+    }
+
+    private static String contents(Payload payload) {
+        if (payload instanceof Payload.Proposed proposed) {
+            KeyedCommand keyed = KeyedCommand.of(proposed.command());
+            return " serial " + proposed.session() + ":" + proposed.serial()
+                    + (keyed == null ? "" : " key " + keyed.key());
+        } else if (payload instanceof Payload.Aborted aborted) {
+            return contents(aborted.original()) + " aborted " + aborted.reply().cause();
         }
-        return entry.id() + what;
+        return payload instanceof Payload.NoOp ? "" : " " + payload.getClass().getSimpleName();
     }
 
     /** Summarizes the state of a node for a violation report. */

@@ -221,6 +221,16 @@ public final class FaultProfile {
         }
     }
 
+    /** Uses a separate random stream. Only for a state machine that emits effects. */
+    public void drawReceiver(Set<Fault> allowed, SimRandom random) {
+        boolean few = allowed.size() <= FEW;
+        if (random.chance(few ? NAMED : 0.5)
+                && allowed.contains(Fault.UNRELIABLE_RECEIVER)
+                && (few || !faults.isEmpty())) {
+            faults.add(Fault.UNRELIABLE_RECEIVER);
+        }
+    }
+
     public long memoryBytesMax() {
         return memoryBytesMax;
     }

@@ -55,7 +55,20 @@ public enum Invariant {
     NO_FALSE_ALARM("A replica halts only after a fork, or if its group was bootstrapped by mistake or superseded."),
     INCIDENT_FOUND("A forked, duplicate or superseded group halts, a deleted one is erased, and the remedy works."),
     SUCCESSION("A restored or recovered group starts with its source's state, and above its source's indices."),
-    LAW("Every state satisfies the predicates passed to always()."),
+    TIMER_ONCE("A timer that is not cancelled, replaced or aborted fires once, in order and never early."),
+    TIMER_FIRES("A healthy leader fires due timers, and leaves no gap above 10 s in the log while it has timers."),
+    IDLE_LOG("An idle group without timers or effects writes nothing."),
+    EFFECT_DELIVERED("Every committed effect is performed at least once, even if another key keeps failing."),
+    EFFECT_ORDER("A leader delivers an effect after the previous one of its key has completed, and not after its own"
+            + " or an earlier leader's completion of it."),
+    EFFECT_ID("Only committed effects are delivered, each with an id that never changes and names no other."),
+    RESULT_ONCE("The result of an effect is applied once."),
+    BACKLOG_BOUND("Only the result of an effect may emit into a full backlog."),
+    KEY_ONCE("While an idempotency key is retained, a retry gets the first reply and another command is refused."),
+    REJECTION_STANDS("A command is rejected by an exception only if its fold throws, and no replica then folds it."),
+    MANAGED_STATE("Every replica and snapshot has the timers, effects and keys that follow from its log."),
+    MACHINE_VERSION("A machine version is activated at one index, and only while all members support it."),
+    LAW("Every state satisfies the predicates passed to always(), and no assertion of a handler fails."),
     LIVENESS("After the faults end, a leader is elected, every call completes, and all replicas converge (§5.6).");
 
     private final String sentence;

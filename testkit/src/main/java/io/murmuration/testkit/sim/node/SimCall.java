@@ -40,6 +40,15 @@ public final class SimCall {
     /** The index at which a fold applied the command, or 0 if none has. */
     public long foldedAt;
 
+    /** The command's idempotency key, or null. Set before the call is submitted. */
+    public @Nullable String key;
+
+    /** Whether the answer is that of an earlier call with the same key. */
+    public boolean deduplicated;
+
+    /** The value of a typed rejection, or null. */
+    public @Nullable Object rejection;
+
     public SimCall(
             long number,
             int caller,
@@ -84,6 +93,6 @@ public final class SimCall {
             return "admin request " + number + " " + order;
         }
         String what = command != null ? command.toString() : local ? "local read" : "read";
-        return "call " + number + " " + what;
+        return "call " + number + " " + what + (key == null ? "" : " with the key " + key);
     }
 }

@@ -6,6 +6,7 @@ import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.machine.Command;
 import io.murmuration.testkit.Reordered;
@@ -39,12 +40,15 @@ public final class SimCodec implements Codec {
     private final List<Record> snapshots = new ArrayList<>();
     private final Map<Object, Encoded> replies = new HashMap<>();
     private final Map<String, String> manifests = new HashMap<>();
+    private final Map<Encoded, SimCall> calls = new HashMap<>();
     private final @Nullable Codec production;
+    private final List<Class<?>> effects;
     private int weight;
     private boolean upgrading;
     private boolean mutable;
 
-    SimCodec(@Nullable Codec production) {
+    SimCodec(@Nullable Codec production, List<Class<?>> effects) {
+        this.effects = effects;
         this.production = production;
     }
 
@@ -65,7 +69,26 @@ public final class SimCodec implements Codec {
     }
 
     /** Encodes a submitted command. A command that a fold returns as its reply is encoded like any other reply. */
-    Encoded asked(Command<?> command) {
+    Encoded asked(SimCall call, Command<?> command) {
+        Encoded encoded = asked(command);
+        calls.put(encoded, call);
+        return call.key == null
+                ? encoded
+                : new KeyedCommand(call.key, fingerprint(command, encoded), encoded).wrapped();
+    }
+
+    /** The call that submitted a logged command, or null. */
+    public @Nullable SimCall callOf(Encoded logged) {
+        return calls.get(KeyedCommand.commandOf(logged));
+    }
+
+    /** Equal commands share an index. */
+    @Override
+    public long fingerprint(Object command, Encoded encoded) {
+        return ByteBuffer.wrap(shared(command).bytes()).getInt();
+    }
+
+    private Encoded asked(Command<?> command) {
         check("The command", command, codec -> codec.encodeForLog(command));
         Encoded encoded =
                 numbered(command, manifests.computeIfAbsent(command.getClass().getName(), this::weighed));
@@ -76,12 +99,16 @@ public final class SimCodec implements Codec {
 
     @Override
     public int featureLevel(Encoded command) {
-        return command.serializer();
+        return KeyedCommand.isKeyed(command) ? FeatureLevel.MANAGED_STATE : command.serializer();
     }
 
     @Override
     public Encoded encode(Object value) {
-        check("The reply", value, codec -> codec.encode(value));
+        if (production != null) {
+            boolean effect = effects.stream().anyMatch(type -> type.isInstance(value));
+            String what = effect ? "The effect" : value instanceof Command<?> ? "The command" : "The reply";
+            check(what, value, codec -> codec.encode(value));
+        }
         return shared(value);
     }
 

@@ -80,7 +80,7 @@ final class SimGateway extends SimActor implements ClientDriver.Host {
         if (call.order != null) {
             return core.order(request, call.order, now);
         } else if (call.command != null) {
-            return core.ask(request, codec.asked(call.command), now);
+            return core.ask(request, codec.asked(call, call.command), now);
         }
         return call.local ? core.readLocal(request, now) : core.read(request, now);
     }
@@ -99,9 +99,12 @@ final class SimGateway extends SimActor implements ClientDriver.Host {
     public void answer(Effect.Answer answer) {
         SimCall call = calls.remove(answer.number());
         if (call != null) {
-            Object reply = answer.reply() instanceof ClientRpc.Reply.Replied replied
-                    ? codec.decode(replied.value())
-                    : answer.reply();
+            Object reply = answer.reply();
+            if (reply instanceof ClientRpc.Reply.Replied replied) {
+                reply = replied.isVoid() ? null : codec.decode(replied.value());
+            } else if (reply instanceof ClientRpc.Reply.Declined declined && declined.value() != null) {
+                call.rejection = codec.decode(declined.value());
+            }
             node.end(call, SimCall.Status.OK, answer.index(), reply);
         }
     }

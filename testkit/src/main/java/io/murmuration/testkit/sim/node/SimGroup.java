@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the group's name, unique on each node
  * @param names the names of the nodes
  * @param founders the initial members, the first of which generates the group id
- * @param machine the user's state machine
+ * @param releases the releases of the user's state machine, oldest first
  * @param codec encodes commands and replies
  * @param electionTimeout T
  * @param laws the invariants that every state must satisfy
@@ -21,7 +21,7 @@ public record SimGroup(
         String name,
         List<String> names,
         List<String> founders,
-        StateMachine<?> machine,
+        List<StateMachine<?>> releases,
         SimCodec codec,
         Duration electionTimeout,
         List<StateInvariant> laws) {
@@ -30,27 +30,45 @@ public record SimGroup(
 
     public static SimGroup of(
             List<String> names, StateMachine<?> machine, Duration electionTimeout, List<StateInvariant> laws) {
-        return of(names, machine, null, electionTimeout, laws);
+        return of(names, List.of(machine), null, electionTimeout, laws);
     }
 
     /** Creates a group. Unless {@code production} is null, that codec checks every command, reply and state. */
     public static SimGroup of(
             List<String> names,
-            StateMachine<?> machine,
+            List<StateMachine<?>> releases,
             @Nullable Codec production,
             Duration electionTimeout,
             List<StateInvariant> laws) {
-        return new SimGroup(NAME, names, names, machine, new SimCodec(production), electionTimeout, laws);
+        return new SimGroup(
+                NAME,
+                names,
+                names,
+                releases,
+                new SimCodec(
+                        production, releases.get(releases.size() - 1).options().effects()),
+                electionTimeout,
+                laws);
+    }
+
+    /** The first release. */
+    public StateMachine<?> machine() {
+        return releases.get(0);
+    }
+
+    /** Whether a release relies on dry runs to survive a fold that throws. */
+    public boolean rejectsOnException() {
+        return releases.stream().anyMatch(release -> release.options().rejectsOnException());
     }
 
     public SimGroup named(String other) {
-        return new SimGroup(other, names, founders, machine, codec, electionTimeout, laws);
+        return new SimGroup(other, names, founders, releases, codec, electionTimeout, laws);
     }
 
     /**
      * Returns a copy in which only the first {@code count} nodes are initial members. The others may be added later.
      */
     public SimGroup foundedBy(int count) {
-        return new SimGroup(name, names, names.subList(0, count), machine, codec, electionTimeout, laws);
+        return new SimGroup(name, names, names.subList(0, count), releases, codec, electionTimeout, laws);
     }
 }

@@ -414,7 +414,7 @@ public final class SimNode {
         return clock().nanos(environment.now());
     }
 
-    long millis() {
+    public long millis() {
         return clock().millis(environment.now());
     }
 

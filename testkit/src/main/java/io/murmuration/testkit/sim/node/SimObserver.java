@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.Delivery;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.election.Role;
@@ -64,6 +65,9 @@ public interface SimObserver {
 
     /** A node's Machine folds a command. */
     default void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {}
+
+    /** A node passes an effect to its handler. */
+    default void delivers(SimNode node, Object effect, Delivery delivery) {}
 
     /** A call has completed or failed. */
     default void ended(SimCall call) {}

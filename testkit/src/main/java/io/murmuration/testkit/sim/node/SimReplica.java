@@ -123,7 +123,8 @@ final class SimReplica extends SimActor implements GroupDriver.Host {
             running.receive(to, message);
         } catch (FoldFailed failure) {
             Members members = running.log().members().inForce();
-            if (!failure.needsSnapshot(node.group().machine().options(), members, node.name())) {
+            if (!node.environment().mayFailToFold(node)
+                    || !failure.needsSnapshot(node.environment().machine(node).options(), members, node.name())) {
                 throw failure;
             }
             node.replaceState(failure.index(), failure.problem());

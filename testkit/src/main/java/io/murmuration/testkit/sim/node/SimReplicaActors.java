@@ -61,9 +61,14 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         Environment environment = node.environment();
         Recovered journal = point.recovered();
         MemoryBudget memory = node.host().memory();
-        this.machine = machine(group.machine(), replica, point, newest);
+        this.machine = machine(environment.machine(node), replica, point, newest);
         this.machineDriver = new MachineDriver(
-                replica, machine, memory, new SimActor(node, ActorKind.MACHINE), this::hashLater, null);
+                replica,
+                machine,
+                memory,
+                new SimActor(node, ActorKind.MACHINE),
+                this::inBackground,
+                environment.effects(node));
         this.log = new ReplicatedLog(replica.self(), logSettings(), journal);
         this.logDriver = new LogDriver(replica, log, memory, new SimActor(node, ActorKind.LOG) {
             @Override
@@ -93,9 +98,9 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         firstMessages.put(ActorKind.ELECTION, new Message.Start());
     }
 
-    private void hashLater(Runnable job) {
+    private void inBackground(Runnable job) {
         long instance = node.lifeOf(ActorKind.MACHINE);
-        node.environment().aside(node, "has hashed its state", () -> {
+        node.environment().aside(node, "has hashed or copied its state", () -> {
             if (node.lifeOf(ActorKind.MACHINE) == instance) {
                 job.run();
             }
@@ -105,8 +110,12 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
     private <S> Machine<S> machine(
             StateMachine<S> application, ReplicaId replica, StartingPoint point, @Nullable Snapshot newest) {
         SimCodec codec = node.group().codec();
-        StateMachine<S> observed = application.observed((command, meta, before, result) ->
-                node.environment().observer().folded(node, command, meta, before, result));
+        StateMachine<S> observed = application.observed((command, meta, before, result) -> {
+            if (!result.actions().isEmpty()) {
+                node.environment().acts();
+            }
+            node.environment().observer().folded(node, command, meta, before, result);
+        });
         Blueprint<S> blueprint = new Blueprint<>(
                         replica.group(),
                         replica.self(),
@@ -139,8 +148,8 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                         codec::featureLevel,
                         codec::partsOf,
                         Map.of(),
-                        node.group().machine().options().needsDryRun(),
-                        node.group().machine().options().version()));
+                        environment.machine(node).options().needsDryRun(),
+                        environment.machine(node).options().version()));
     }
 
     private Held held(ReplicaId replica, Snapshot stored) {

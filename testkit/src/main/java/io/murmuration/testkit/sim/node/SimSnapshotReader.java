@@ -28,7 +28,7 @@ public record SimSnapshotReader(SimNode node, UUID group, Members founded) {
             return (Snapshot) stored;
         }
         Image<?> previous = successor.previous().size() == 0 ? null : Image.of(read(successor.previous()), codec);
-        return succeed(node.group().machine(), previous, successor)
+        return succeed(node.environment().machine(node), previous, successor)
                 .encoded(group, codec, NodeLimits.SNAPSHOT_BYTES_MAX);
     }
 
@@ -39,10 +39,11 @@ public record SimSnapshotReader(SimNode node, UUID group, Members founded) {
     /** Returns the blueprint of a state machine that no checker observes. */
     public <S> Blueprint<S> blueprint(StateMachine<S> machine) {
         return new Blueprint<>(
-                node.group().name(),
-                Objects.requireNonNull(node.self()),
-                machine,
-                node.group().codec(),
-                node.environment().limits().machine());
+                        node.group().name(),
+                        Objects.requireNonNull(node.self()),
+                        machine,
+                        node.group().codec(),
+                        node.environment().limits().machine())
+                .withId(group);
     }
 }

@@ -80,7 +80,7 @@ public final class GroupProfile {
                 name(place),
                 first.names(),
                 first.names().subList(0, fewer ? founders : all),
-                first.machine(),
+                first.releases(),
                 first.codec(),
                 timeout,
                 first.laws());

@@ -119,7 +119,8 @@ final class LostMajorityIncident extends SuccessorIncident {
         EntryId start = advance(journal.last().index(), journal.ballot().term());
         RestorePoint point = SuccessorRecords.recoveryPoint(journal, survivor.name(), random.nextLong(), start);
         simulation.trace(survivor.name() + " is recovered up to " + journal.last() + ": " + point);
-        checker.expect(point, lastState(reader.blueprint(survivor.group().machine()), snapshot, journal));
+        Machine<?> replayed = replay(reader.blueprint(group.machine(survivor)), snapshot, journal);
+        checker.expect(point, replayed.state(), replayed.time(), replayed.managed());
         // The tool deletes the old records last, so an interrupted run leaves them behind.
         List<StoreRecord> records = new ArrayList<>(random.nextBoolean() ? disk.records() : List.of());
         records.addAll(SuccessorRecords.recovered(
@@ -128,7 +129,7 @@ final class LostMajorityIncident extends SuccessorIncident {
     }
 
     /** The state that the survivor would have reached by committing its whole log. */
-    private static <S> S lastState(Blueprint<S> blueprint, @Nullable Snapshot snapshot, Recovered journal) {
+    private static <S> Machine<S> replay(Blueprint<S> blueprint, @Nullable Snapshot snapshot, Recovered journal) {
         Machine<S> machine = snapshot == null
                 ? new Machine<>(blueprint, journal.baseMembers())
                 : Machine.restored(blueprint, Image.of(snapshot, blueprint.codec()));
@@ -137,6 +138,6 @@ final class LostMajorityIncident extends SuccessorIncident {
                 machine.committed(List.of(entry), false);
             }
         }
-        return machine.state();
+        return machine;
     }
 }

@@ -164,8 +164,11 @@ abstract class OperatorIncident {
 
     private boolean holdsWithin(BooleanSupplier holds, int timeouts) {
         for (int waited = 0; waited < timeouts && !holds.getAsBoolean(); waited++) {
+            // A group with a periodic timer is never at rest otherwise.
+            simulation.holdAppends(waited >= timeouts / 4);
             simulation.runUntil(simulation.now() + timeout);
         }
+        simulation.holdAppends(false);
         return holds.getAsBoolean();
     }
 

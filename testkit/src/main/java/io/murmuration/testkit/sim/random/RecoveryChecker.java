@@ -69,14 +69,17 @@ final class RecoveryChecker {
         if (simulation.profile().has(Fault.CHANGE_MEMBERS)) {
             replaceLost();
         }
-        if (simulation.profile().has(Fault.UPGRADE)) {
+        if (simulation.profile().has(Fault.UPGRADE) || simulation.managed()) {
+            int version = group.machine(group.nodes().get(0)).options().version();
             // A member with a lost disk never confirms, so it blocks activation until it is replaced.
             await(
-                    () -> members().featureLevel() == FeatureLevel.LATEST
+                    () -> (members().featureLevel() == FeatureLevel.LATEST
+                                    && members().machineVersion() == version)
                             || healthy().size() < members().everyone().count(),
-                    "the feature level is not activated");
+                    "the feature level or the machine version is not activated");
             group.group().codec().simulate(false, simulation.profile().has(Fault.MUTABLE_STATE));
         }
+        await(() -> !group.awaitsDryRuns(), "the feature level is not activated");
         compare(COMPARISONS_UNDER_LOAD_MAX);
         group.clients().close();
         await(() -> group.clients().open() == 0, "calls are still in flight");
@@ -86,9 +89,14 @@ final class RecoveryChecker {
             lastCalls(call -> call.command == null || call.status != SimCall.Status.FAILED);
         }
         lastCalls(call -> call.status == SimCall.Status.OK);
+        simulation.holdAppends(true);
         await(this::caughtUp, "not all replicas have applied the same entries");
         equal();
         compare(1);
+        simulation.holdAppends(false);
+        if (simulation.managed() && group.checker().managed().isActive()) {
+            new IdleGroupChecker(simulation, group, healthy()).demand();
+        }
         if (members().featureLevel() >= FeatureLevel.LINEAGE) {
             await(this::removedNodesKnow, "a removed node does not report its removal");
         }
@@ -252,6 +260,11 @@ final class RecoveryChecker {
             requireEqual(node, "outcome hash", own.chain(), first.chain());
             requireEqual(
                     node, "sessions", own.sessions().table(), first.sessions().table());
+            requireEqual(
+                    node,
+                    "idempotency keys",
+                    own.managed().keys(),
+                    first.managed().keys());
         }
     }
 

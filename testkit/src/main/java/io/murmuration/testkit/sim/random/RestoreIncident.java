@@ -43,7 +43,8 @@ final class RestoreIncident extends SuccessorIncident {
         List<SimNode> members =
                 voters.subList(0, random.nextBoolean() ? voters.size() : random.nextInt(1, voters.size()));
         RestorePoint point = point(content, members);
-        checker.expect(point, Image.of(content, source.group().codec()).state());
+        Image<?> image = Image.of(content, source.group().codec());
+        checker.expect(point, image.state(), image.time(), image.managed());
         SuccessorSnapshot snapshot = new SuccessorSnapshot(point, List.of(), backup);
         voters.stream()
                 .filter(node -> members.contains(node) || random.chance(MISTAKE))

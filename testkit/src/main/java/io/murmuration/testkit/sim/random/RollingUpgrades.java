@@ -1,19 +1,23 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.node.ActorKind;
+import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import java.util.Arrays;
 
 /**
  * Simulates rolling upgrades and rollbacks in runs with {@link Fault#UPGRADE}: each start of a process picks the
- * feature level that it allows. Other runs keep one level, and their commands need none. Not thread-safe.
+ * feature level that it allows, and a release of the state machine. Other runs keep one level and the first release.
+ * Not thread-safe.
  */
 final class RollingUpgrades {
 
     private static final double UPGRADED = 0.7;
+    private static final double LAST_RELEASE = 0.5;
     private static final int RESTART_TIMEOUTS = 3;
 
     private final Simulation simulation;
@@ -23,26 +27,57 @@ final class RollingUpgrades {
     private final int[] levels;
 
     private final long[] pickedBy;
+    private final int[] releases;
+    private final int lastRelease;
+
+    /** Below the latest level a fold that throws stops the group, so only the releases vary if one may. */
+    private final boolean mixesLevels;
+
     private boolean calm;
 
-    RollingUpgrades(Simulation simulation, int nodes, SimRandom random) {
+    RollingUpgrades(Simulation simulation, SimGroup group, boolean managed, SimRandom random) {
+        int nodes = group.names().size();
+        this.releases = new int[nodes];
+        this.lastRelease = group.releases().size() - 1;
         this.simulation = simulation;
         this.random = random;
         this.active = simulation.profile().has(Fault.UPGRADE);
+        this.mixesLevels = active && !group.rejectsOnException();
         this.levels = new int[nodes];
-        Arrays.fill(levels, simulation.profile().has(Fault.LATEST_LEVEL) ? FeatureLevel.LATEST : FeatureLevel.BASE);
+        Arrays.fill(
+                levels,
+                managed || simulation.profile().has(Fault.LATEST_LEVEL) ? FeatureLevel.LATEST : FeatureLevel.BASE);
         this.pickedBy = new long[nodes];
         Arrays.fill(pickedBy, -1);
     }
 
     /** The level that the node's current process allows. */
     int levelOf(SimNode node) {
+        pick(node);
+        return levels[node.number()];
+    }
+
+    /** The release that the node's current process runs. */
+    StateMachine<?> releaseOf(SimNode node) {
+        pick(node);
+        return node.group().releases().get(releases[node.number()]);
+    }
+
+    /** Whether the node runs an older release than others may, so that it may be unable to apply their entries. */
+    boolean isOutdated(SimNode node) {
+        pick(node);
+        return active && releases[node.number()] < lastRelease;
+    }
+
+    private void pick(SimNode node) {
         long process = node.lifeOf(ActorKind.CALLER);
         if (active && pickedBy[node.number()] != process) {
             pickedBy[node.number()] = process;
-            levels[node.number()] = calm || random.chance(UPGRADED) ? FeatureLevel.LATEST : FeatureLevel.BASE;
+            levels[node.number()] =
+                    calm || !mixesLevels || random.chance(UPGRADED) ? FeatureLevel.LATEST : FeatureLevel.BASE;
+            releases[node.number()] =
+                    calm || lastRelease == 0 || random.chance(LAST_RELEASE) ? lastRelease : random.nextInt(lastRelease);
         }
-        return levels[node.number()];
     }
 
     void begin() {
@@ -55,7 +90,7 @@ final class RollingUpgrades {
     void calm() {
         calm = true;
         for (SimNode node : simulation.nodes()) {
-            if (active && node.up() && levelOf(node) == FeatureLevel.BASE) {
+            if (active && node.up() && (levelOf(node) == FeatureLevel.BASE || isOutdated(node))) {
                 simulation.kill(node, "it is upgraded", 0);
             }
         }

@@ -1,9 +1,12 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.EffectRunner;
+import io.murmuration.core.apply.Machine;
 import io.murmuration.core.election.ElectionSettings;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
-import io.murmuration.testkit.sim.Workload;
 import io.murmuration.testkit.sim.check.InvariantChecker;
 import io.murmuration.testkit.sim.check.LeadershipChecker;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
@@ -47,19 +50,20 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
             int place,
             SimGroup group,
             Crowd load,
-            Workload workload,
+            SimApplication application,
             SimRandom clientRandom,
             SimRandom operatorRandom) {
         this.simulation = simulation;
         this.place = place;
         this.group = group;
-        this.clients = new SimClients(this, load.callers(), load.times(), workload, clientRandom);
+        this.clients = new SimClients(this, load.callers(), load.times(), application, clientRandom);
         this.operators = new SimOperators(this, simulation.profile(), operatorRandom);
         this.leadership = new LeadershipChecker(
                 this, simulation.several() ? null : simulation.leadership().alone, simulation.stalled());
         QuiescenceChecker quiescence =
                 new QuiescenceChecker(simulation.profile(), group.names().size());
-        this.invariants = new InvariantChecker(group, quiescence, clients, operators::ended, leadership);
+        this.invariants =
+                new InvariantChecker(group, quiescence, clients, operators::ended, leadership, simulation.tally());
         this.observer = invariants;
     }
 
@@ -171,6 +175,29 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     }
 
     @Override
+    public StateMachine<?> machine(SimNode node) {
+        return simulation.upgrades().releaseOf(node);
+    }
+
+    @Override
+    public EffectRunner effects(SimNode node) {
+        return simulation.world().runner(node, machine(node));
+    }
+
+    @Override
+    public boolean mayFailToFold(SimNode node) {
+        Machine<?> machine = node.machine();
+        boolean withoutDryRuns = machine != null && machine.members().featureLevel() < FeatureLevel.MANAGED_STATE;
+        return simulation.upgrades().isOutdated(node)
+                || (group.rejectsOnException() && (withoutDryRuns || observer.hasForked()));
+    }
+
+    @Override
+    public void acts() {
+        simulation.acts();
+    }
+
+    @Override
     public ElectionSettings election(SimNode node, Duration timeout) {
         return simulation.leadership().settings(node, timeout, simulation.profile().driftPpm);
     }
@@ -211,6 +238,11 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     @Override
     public void later(long nanos, String what, Runnable act) {
         simulation.later(nanos, what, act);
+    }
+
+    /** Whether commands must wait, because a fold that throws would stop the group until it has dry runs. */
+    boolean awaitsDryRuns() {
+        return group.rejectsOnException() && !invariants.managed().isActive();
     }
 
     /** Whether an idle period is in progress. */

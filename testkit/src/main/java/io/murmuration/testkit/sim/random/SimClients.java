@@ -1,7 +1,7 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.machine.Command;
-import io.murmuration.testkit.sim.Workload;
+import io.murmuration.machine.Keys;
 import io.murmuration.testkit.sim.check.CallLog;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.FaultProfile;
@@ -10,13 +10,13 @@ import io.murmuration.testkit.sim.node.SimCall;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates clients that each make one call at a time on any running node: commands, reads and local reads. Some calls
- * have a short timeout. Not thread-safe.
+ * have a short timeout. A command with an idempotency key is retried, on any node. Not thread-safe.
  */
 public final class SimClients implements CallLog {
     private static final int CALL_TIMEOUTS = 10;
@@ -25,21 +25,26 @@ public final class SimClients implements CallLog {
     private final SimRandom random;
     private final int count;
     private final int requestedCount;
-    private final Workload workload;
+    private final SimApplication application;
     private final long callTimeout;
     private final long thinking;
     private final double reads;
     private final List<SimCall> history = new ArrayList<>();
-    private final IdentityHashMap<Command<?>, Command<?>> given = new IdentityHashMap<>();
+
     private final @Nullable SimCall[] current;
+
+    /** By caller: the keyed call that it repeats next. */
+    private final @Nullable SimCall[] retries;
+
     private boolean closing;
     private int open;
 
-    SimClients(RunningGroup group, int count, int crowd, Workload workload, SimRandom random) {
+    SimClients(RunningGroup group, int count, int crowd, SimApplication application, SimRandom random) {
         this.group = group;
         this.count = count * crowd;
         this.requestedCount = count;
-        this.workload = workload;
+        this.application = application;
+        this.retries = new @Nullable SimCall[this.count];
         this.random = random;
         this.current = new @Nullable SimCall[this.count];
         this.callTimeout = CALL_TIMEOUTS * group.group().electionTimeout().toNanos();
@@ -70,14 +75,14 @@ public final class SimClients implements CallLog {
     /** Submits a final command and a final read on each of the nodes. */
     void lastCalls(List<SimNode> nodes) {
         for (SimNode node : nodes) {
-            call(0, node, next(0), false, callTimeout);
-            call(0, node, null, false, callTimeout);
+            call(0, node, next(0), null, false, callTimeout);
+            call(0, node, null, null, false, callTimeout);
         }
     }
 
     /** Submits a final command on each of the nodes, which need not be members. */
     void lastCommands(List<SimNode> nodes) {
-        nodes.forEach(node -> call(0, node, next(0), false, callTimeout));
+        nodes.forEach(node -> call(0, node, next(0), null, false, callTimeout));
     }
 
     @Override
@@ -85,6 +90,10 @@ public final class SimClients implements CallLog {
         open--;
         if (current[call.caller] == call) {
             current[call.caller] = null;
+            // A caller that got its answer may have restarted before it could record that.
+            if (call.key != null && random.chance(call.status == SimCall.Status.OK ? 0.2 : 0.9)) {
+                retries[call.caller] = call;
+            }
             if (!closing) {
                 next(call.caller, random.around(thinking));
             }
@@ -109,16 +118,28 @@ public final class SimClients implements CallLog {
         long timeout = random.chance(0.1) ? random.around(callTimeout / 50) + 1 : callTimeout;
         if (!node.up()) {
             next(caller, 50 * FaultProfile.MILLI);
+        } else if (read || group.awaitsDryRuns()) {
+            call(caller, node, null, null, local, timeout);
         } else {
-            call(caller, node, read ? null : next(caller), read && local, timeout);
+            SimCall retry = retries[caller];
+            retries[caller] = null;
+            Command<?> command = retry == null ? next(caller) : Objects.requireNonNull(retry.command);
+            call(caller, node, command, retry == null ? keyOf(command) : retry.key, false, timeout);
         }
     }
 
-    /** Returns the workload's next command. Calls are identified by their commands, so each needs a new object. */
+    private @Nullable String keyOf(Command<?> command) {
+        String key = application.keys() == null ? null : application.keys().apply(random, command);
+        if (key != null) {
+            Keys.requireValid(key);
+        }
+        return key;
+    }
+
     private Command<?> next(int caller) {
         Command<?> command;
         try {
-            command = workload.next(random, caller % requestedCount);
+            command = application.workload().next(random, caller % requestedCount);
         } catch (RuntimeException thrown) {
             throw new IllegalArgumentException("The workload throws " + thrown + " for caller " + caller + ".", thrown);
         }
@@ -126,10 +147,7 @@ public final class SimClients implements CallLog {
             throw new IllegalArgumentException(
                     "The workload returned null; return a command. The simulator generates reads itself.");
         }
-        if (given.put(command, command) != null) {
-            throw new IllegalArgumentException("The workload returned the same object twice (" + command
-                    + "). Create a new command for each call instead of using a constant.");
-        }
+
         return command;
     }
 
@@ -148,11 +166,13 @@ public final class SimClients implements CallLog {
                 node);
     }
 
-    private void call(int caller, SimNode node, @Nullable Command<?> command, boolean local, long timeout) {
+    private void call(
+            int caller, SimNode node, @Nullable Command<?> command, @Nullable String key, boolean local, long timeout) {
         // The answer must include all that any node knows to be committed, even if no client has seen it.
         long floor = group.checker().committed();
         SimCall call =
                 new SimCall(history.size() + 1, caller, node.name(), command, local, group.now(), timeout, floor);
+        call.key = key;
         current[caller] = call;
         ask(call, node);
     }

@@ -1,10 +1,11 @@
 package io.murmuration.testkit.sim.random;
 
+import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.Violation;
-import io.murmuration.testkit.sim.Workload;
+import io.murmuration.testkit.sim.check.ManagedTally;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.Environment;
 import io.murmuration.testkit.sim.node.Event;
@@ -57,6 +58,17 @@ public final class Simulation {
     private final SimRandom strays;
     private final SimRandom incidents;
     private final SimRandom comparisons;
+    private final OutsideWorld world;
+    private final SimRandom idling;
+    private final ManagedTally tally = new ManagedTally();
+    private final boolean managed;
+
+    /** The leaders' requests to append ticks and completions, while they are held back. */
+    private final List<Runnable> heldAppends = new ArrayList<>();
+
+    private boolean holdsAppends;
+    private boolean timersNeedRerun;
+    private boolean incident;
     private final long[] localAt;
     private final long[] pausedUntil;
     private long now;
@@ -66,7 +78,13 @@ public final class Simulation {
 
     /** @param wanted the number of groups, or 0 to choose it randomly */
     public Simulation(
-            SimGroup named, int wanted, Set<Fault> allowed, int callers, Workload workload, long seed, Trace trace) {
+            SimGroup named,
+            int wanted,
+            Set<Fault> allowed,
+            int callers,
+            SimApplication application,
+            long seed,
+            Trace trace) {
         SimRandom root = new SimRandom(seed);
         this.trace = trace;
         long timeout = named.electionTimeout().toNanos();
@@ -85,7 +103,10 @@ public final class Simulation {
         }
         this.comparisons = new SimRandom(~seed + COMPARISONS_SALT);
         profile.drawVerify(leadership.others(allowed), comparisons);
-        this.upgrades = new RollingUpgrades(this, named.names().size(), upgrading);
+        this.managed = application.managed();
+        this.upgrades = new RollingUpgrades(this, named, managed, upgrading);
+        this.idling = new SimRandom(~seed + 8);
+        this.world = outsideWorld(named, application, allowed, idling.split());
         SimGroup first = named.foundedBy(profile.founders(named.names().size(), new SimRandom(~seed)));
         int nodes = first.names().size();
         this.network =
@@ -103,7 +124,7 @@ public final class Simulation {
                 0,
                 groupProfile.count > 1 ? first.named(GroupProfile.name(0)) : first,
                 new RunningGroup.Crowd(callers, profile.crowd),
-                workload,
+                application,
                 root.split(),
                 operatorRandom));
         for (int number = 0; number < nodes; number++) {
@@ -117,7 +138,7 @@ public final class Simulation {
                     place,
                     neighbour,
                     groupProfile.crowd(callers),
-                    workload,
+                    application,
                     groupProfile.split(),
                     groupProfile.split());
             nodes().forEach(node -> group.addReplica(node.host(), groupProfile.split()));
@@ -129,6 +150,15 @@ public final class Simulation {
         this.strays = groupProfile.split();
         this.localAt = new long[replicas.size() * ActorKind.COUNT * ActorKind.COUNT];
         this.pausedUntil = new long[nodes];
+    }
+
+    private OutsideWorld outsideWorld(
+            SimGroup group, SimApplication application, Set<Fault> allowed, SimRandom random) {
+        if (group.releases().stream()
+                .anyMatch(release -> !release.options().effects().isEmpty())) {
+            profile.drawReceiver(leadership.others(allowed), random);
+        }
+        return new OutsideWorld(this, application.handlers(), random);
     }
 
     // ---- the run
@@ -157,7 +187,23 @@ public final class Simulation {
 
     /** Runs an operator incident on the recovered group, if this run has one. */
     public void runIncident() {
+        incident = true;
+        world.beginIncident();
         OperatorIncident.run(this, incidents);
+    }
+
+    /** A fold has scheduled a timer or emitted an effect. */
+    void acts() {
+        timersNeedRerun = !managed && !incident;
+    }
+
+    /** Delays the entries that leaders append for timers and effects, so that the replicas of a busy group converge. */
+    void holdAppends(boolean hold) {
+        holdsAppends = hold;
+        if (!hold) {
+            heldAppends.forEach(Runnable::run);
+            heldAppends.clear();
+        }
     }
 
     void runUntil(long time) {
@@ -204,6 +250,9 @@ public final class Simulation {
         } catch (RuntimeException thrown) {
             ViolationReports.handle(this, node, thrown);
         }
+        if (timersNeedRerun) {
+            throw new SimApplication.UsesTimers();
+        }
         if (node != null) {
             node.environment().observer().stepped(node);
         }
@@ -235,6 +284,11 @@ public final class Simulation {
     }
 
     void post(SimNode node, ActorKind from, ActorKind to, Object message) {
+        if (holdsAppends && message instanceof LogMessage.Append) {
+            long life = node.lifeOf(to);
+            heldAppends.add(() -> add(now, node, life, from.word(), to, message));
+            return;
+        }
         int channel = (node.slot() * ActorKind.COUNT + from.slot()) * ActorKind.COUNT + to.slot();
         long at = now + mailboxes.nextLong(calm ? 20 * FaultProfile.MICRO : profile.step);
         if (!calm && mailboxes.chance(profile.late)) {
@@ -381,6 +435,7 @@ public final class Simulation {
         stalls.calm();
         idlePeriods.calm();
         upgrades.calm();
+        world.calm();
         replicas.forEach(replica -> replica.disk().full(false));
         nodes().stream().filter(node -> !node.up()).forEach(node -> node.host().start());
     }
@@ -442,6 +497,23 @@ public final class Simulation {
 
     RollingUpgrades upgrades() {
         return upgrades;
+    }
+
+    OutsideWorld world() {
+        return world;
+    }
+
+    SimRandom idling() {
+        return idling;
+    }
+
+    public ManagedTally tally() {
+        return tally;
+    }
+
+    /** Whether the application uses timers, effects, keys or another feature of the latest level. */
+    boolean managed() {
+        return managed;
     }
 
     SimNetwork network() {

@@ -27,7 +27,8 @@ abstract class SuccessorIncident extends OperatorIncident {
         super(simulation, random, voters);
         this.checker = new SuccessorChecker(
                 Objects.requireNonNull(leader.groupId()),
-                Objects.requireNonNull(leader.log()).commit());
+                Objects.requireNonNull(leader.log()).commit(),
+                group.checker().managed());
     }
 
     @Override
@@ -74,6 +75,9 @@ abstract class SuccessorIncident extends OperatorIncident {
         restartAll();
         await(this::isHealthy, "the group is not healthy after a restart");
         voters.forEach(checker::requireComplete);
+        if (simulation.managed()) {
+            new IdleGroupChecker(simulation, group, voters).demand();
+        }
     }
 
     private void admit(SimNode node) {

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.apply.Diverged;
+import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.LostPatience;
 import io.murmuration.testkit.sim.Violation;
@@ -18,7 +19,7 @@ public final class ViolationReports {
 
     /** Handles an exception that production also expects from a core, and rethrows any other as a violation. */
     static void handle(Simulation simulation, @Nullable SimNode node, RuntimeException thrown) {
-        if (node == null) {
+        if (node == null || thrown instanceof OutsideWorld.InvalidHandler) {
             throw thrown;
         }
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
@@ -31,8 +32,9 @@ public final class ViolationReports {
             node.halt(detected.fork());
             return;
         }
-        boolean expected =
-                thrown instanceof Diverged && node.environment().observer().hasForked();
+        boolean expected = thrown instanceof FoldFailed
+                ? node.environment().mayFailToFold(node)
+                : thrown instanceof Diverged && node.environment().observer().hasForked();
         if (!expected && !(thrown instanceof LostPatience)) {
             throw new Violation("CORE", String.valueOf(thrown.getMessage()), thrown);
         }

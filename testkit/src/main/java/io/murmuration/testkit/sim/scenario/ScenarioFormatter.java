@@ -212,7 +212,7 @@ final class ScenarioFormatter {
         if (payload instanceof Payload.MembersSet set) {
             return entry.id() + " members " + ScenarioAdminRequests.of(set.members());
         }
-        return entry.id() + " no-op";
+        return payload instanceof Payload.NoOp ? entry.id() + " no-op" : EventFormatter.of(entry);
     }
 
     /** Formats entries with their contents, but filler commands only by their ids. */

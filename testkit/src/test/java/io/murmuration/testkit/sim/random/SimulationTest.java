@@ -326,14 +326,14 @@ final class SimulationTest {
     }
 
     @Test
-    void refusesAWorkloadThatGivesOneObjectTwice() {
+    void takesAWorkloadThatGivesOneObjectTwice() {
         Tick same = new Tick(1);
         StateMachine<Long> counter = StateMachine.startingFrom(0L)
                 .fold(Tick.class, (state, tick) -> state + 1)
                 .covering(Tick.class);
 
-        assertThatThrownBy(() -> SimulatedCluster.of(counter).faults().run((random, caller) -> same))
-                .hasMessageContaining("returned the same object twice");
+        assertThat(SimulatedCluster.of(counter).run((random, caller) -> same).answered())
+                .isPositive();
     }
 
     @Test

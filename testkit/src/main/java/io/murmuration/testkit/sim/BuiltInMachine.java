@@ -1,0 +1,36 @@
+package io.murmuration.testkit.sim;
+
+import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.scenario.Jobs;
+import io.murmuration.testkit.sim.scenario.Registers;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** The state machines of the command line. */
+enum BuiltInMachine {
+    REGISTERS,
+    JOBS,
+    /** One of the others, chosen by the seed. */
+    MIXED;
+
+    /** Runs one seed. {@code settings} configures everything but the state machine. */
+    Report run(long seed, UnaryOperator<SimulatedCluster<?>> settings) {
+        if (this == REGISTERS || (this == MIXED && new SimRandom(~seed + 12).chance(0.4))) {
+            return settings.apply(SimulatedCluster.of(Registers.machine())
+                            .withoutEncoding()
+                            .seed(seed))
+                    .run(Registers::next);
+        }
+        Jobs jobs = new Jobs(seed);
+        List<StateMachine<Long>> releases = jobs.releases();
+        SimulatedCluster<Long> cluster = SimulatedCluster.of(releases.get(0)).keyed(Jobs::key);
+        for (StateMachine<Long> release : releases.subList(1, releases.size())) {
+            cluster = cluster.upgradingTo(release);
+        }
+        if (jobs.emits()) {
+            cluster = cluster.handling(Jobs.Mail.class, Jobs::handle);
+        }
+        return settings.apply(cluster.withoutEncoding().seed(seed)).run(Jobs::next);
+    }
+}

@@ -1,0 +1,371 @@
+package io.murmuration.testkit.sim.check;
+
+import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Payload;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.check.ManagedModel.Effect;
+import io.murmuration.testkit.sim.check.ManagedModel.Timer;
+import io.murmuration.testkit.sim.check.ManagedTally.Counted;
+import io.murmuration.testkit.sim.node.EventFormatter;
+import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.node.SimGroup;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the committed log of one group id, and checks that the folds at each entry are those that a
+ * {@link ManagedModel} expects. The actions of the observed folds then update the model. Not thread-safe.
+ */
+final class ManagedLog {
+    private static final long POSTPONE_MILLIS = 5_000;
+
+    final ManagedModel model;
+    private final SimGroup group;
+    private final UUID id;
+    private final ManagedTally tally;
+    private final long first;
+    private final List<Entry> entries = new ArrayList<>();
+
+    /** One for the start, and one for each entry that the model has passed. */
+    private final List<Passed> passed = new ArrayList<>();
+
+    private final Map<UUID, Effect> emitted = new HashMap<>();
+    private final Map<UUID, EntryId> completed = new HashMap<>();
+    private Object state;
+    private LogTime time;
+    private int featureLevel;
+    private boolean hadTimerInTerm;
+    private long leaderEntries;
+
+    /** A fold that a replica has run. */
+    record Fold(Command<?> command, Meta meta, Applied<?, ?> result) {}
+
+    /** Where a group's log begins. */
+    record Start(long index, int featureLevel, LogTime time, Object state, ManagedState managed) {}
+
+    /** @param keyReused whether the entry's idempotency key belonged to another command */
+    private record Passed(ManagedModel.Summary summary, boolean folded, boolean keyReused) {}
+
+    ManagedLog(SimGroup group, UUID id, Start start, ManagedTally tally) {
+        this.group = group;
+        this.id = id;
+        this.tally = tally;
+        this.first = start.index();
+        this.state = start.state();
+        this.time = start.time();
+        this.featureLevel = start.featureLevel();
+        this.model = new ManagedModel(start.managed(), group.codec());
+        model.queues().forEach(queue -> queue.forEach(effect -> emitted.put(effect.id(), effect)));
+        passed.add(new Passed(model.summary(), false, false));
+    }
+
+    void committed(Entry entry) {
+        if (entry.index() == first + entries.size() + 1) {
+            entries.add(entry);
+        }
+    }
+
+    /** The last index that the model has passed. */
+    long index() {
+        return first + passed.size() - 1;
+    }
+
+    int featureLevel() {
+        return featureLevel;
+    }
+
+    /** How many ticks, completions and changes of the retention the model has passed. */
+    long leaderEntries() {
+        return leaderEntries;
+    }
+
+    @Nullable
+    Effect emitted(UUID effect) {
+        return emitted.get(effect);
+    }
+
+    @Nullable
+    EntryId completion(UUID effect) {
+        return completed.get(effect);
+    }
+
+    ManagedModel.@Nullable Summary summaryAt(long index) {
+        return index < first || index > index() ? null : passedAt(index).summary();
+    }
+
+    boolean isKeyReusedAt(long index) {
+        return index > first && index <= index() && passedAt(index).keyReused();
+    }
+
+    private Passed passedAt(long index) {
+        return passed.get((int) (index - first));
+    }
+
+    private Entry entryAt(long index) {
+        return entries.get((int) (index - first - 1));
+    }
+
+    /** A replica has applied this index, and every fold up to it has been reported. */
+    void applied(long index) {
+        while (index() < Math.min(index, first + entries.size())) {
+            pass(entryAt(index() + 1), null);
+        }
+    }
+
+    void folded(Fold fold) {
+        long index = fold.meta().index();
+        if (index <= first || index > first + entries.size()) {
+            return;
+        }
+        applied(index - 1);
+        Entry entry = entryAt(index);
+        Supplier<String> what = () -> fold.command() + " was folded at " + EventFormatter.of(entry);
+        require(!(entry.payload() instanceof Payload.Aborted), Invariant.REJECTION_STANDS, () -> what.get() + ".");
+        require(
+                fold.meta().group().equals(id),
+                Invariant.EFFECT_ID,
+                () -> what.get() + " with the group id " + fold.meta().group() + " instead of " + id + ".");
+        if (index > index()) {
+            pass(entry, fold);
+        } else if (!(entry.payload() instanceof Payload.Proposed plain) || KeyedCommand.isKeyed(plain.command())) {
+            require(passedAt(index).folded(), Invariant.MANAGED_STATE, () -> what.get() + " by only some replicas.");
+        }
+        int version = passedAt(index).summary().version();
+        require(
+                fold.meta().version() == version,
+                Invariant.MACHINE_VERSION,
+                () -> what.get() + " in version " + fold.meta().version() + " instead of " + version + ".");
+    }
+
+    private void pass(Entry entry, @Nullable Fold fold) {
+        time = time.at(entry.timeMillis());
+        model.expireKeys(time.elapsedMillis());
+        Payload payload = entry.payload();
+        Reply.Aborted aborted = null;
+        if (payload instanceof Payload.Aborted decision) {
+            payload = decision.original();
+            aborted = decision.reply();
+            tally.count(aborted.cause() == Cause.FOLD_THREW ? Counted.EXCEPTION : Counted.BACKLOG_FULL);
+        }
+        boolean keyReused = false;
+        if (payload instanceof Payload.Proposed proposed) {
+            keyReused = propose(entry, proposed.command(), aborted, fold);
+        } else if (payload instanceof Payload.Tick) {
+            tick(entry, aborted, fold);
+        } else if (payload instanceof Payload.EffectCompleted completion) {
+            complete(entry, completion, aborted, fold);
+        } else if (payload instanceof Payload.RetentionSet set) {
+            leaderEntries++;
+            model.retention = set.retention();
+        } else if (payload instanceof Payload.MembersSet set) {
+            configure(entry, set.members(), fold);
+        } else if (payload instanceof Payload.NoOp) {
+            hadTimerInTerm = model.nextTimer() != null;
+        }
+        // A shorter retention time applies from the next entry on.
+        model.expireKeys(0);
+        if (fold != null) {
+            perform(fold);
+        }
+        passed.add(new Passed(model.summary(), fold != null, keyReused));
+    }
+
+    /** A command without a fold may be a duplicate within its session, which the model does not follow. */
+    private boolean propose(Entry entry, Encoded command, Reply.@Nullable Aborted aborted, @Nullable Fold fold) {
+        requireRoom(fold);
+        requireCause(entry, KeyedCommand.commandOf(command), aborted);
+        KeyedCommand keyed = KeyedCommand.of(command);
+        if (keyed == null) {
+            return false;
+        }
+        ManagedModel.Key used = model.key(keyed.key());
+        if (used == null) {
+            if (fold != null || (aborted != null && aborted.cause() == Cause.FOLD_THREW)) {
+                model.use(new ManagedModel.Key(keyed.key(), keyed.fingerprint(), entry.index(), time.elapsedMillis()));
+            }
+            return false;
+        }
+        require(
+                fold == null && aborted == null,
+                Invariant.KEY_ONCE,
+                () -> "The command at " + entry.id() + " was run, although " + used + " is retained.");
+        return used.fingerprint() != keyed.fingerprint();
+    }
+
+    private void tick(Entry entry, Reply.@Nullable Aborted aborted, @Nullable Fold fold) {
+        leaderEntries++;
+        require(hadTimerInTerm, Invariant.IDLE_LOG, () -> entry.id() + " is a tick in a term without any timer.");
+        Timer timer = model.nextTimer();
+        Timer due = timer != null && timer.dueMillis() <= time.elapsedMillis() ? timer : null;
+        boolean expected = due == null
+                ? fold == null && aborted == null
+                : aborted != null || (fold != null && fold.command().equals(due.command()));
+        require(
+                expected,
+                Invariant.TIMER_ONCE,
+                () -> EventFormatter.of(entry) + " fired " + (fold == null ? "nothing" : fold.command())
+                        + " at the elapsed time " + time.elapsedMillis() + " ms, but the next timer is " + timer + ".");
+        if (due == null) {
+            return;
+        }
+        requireRoom(fold);
+        model.cancel(due.key());
+        if (aborted == null) {
+            tally.count(Counted.TIMER);
+        } else if (aborted.cause() == Cause.BACKLOG_FULL) {
+            model.schedule(new Timer(due.key(), time.elapsedMillis() + POSTPONE_MILLIS, due.command()));
+        } else {
+            requireThrows(entry, (Command<?>) due.command());
+        }
+    }
+
+    private void complete(
+            Entry entry, Payload.EffectCompleted completion, Reply.@Nullable Aborted aborted, @Nullable Fold fold) {
+        leaderEntries++;
+        Effect effect = model.nextEffect(completion.key());
+        Object result = null;
+        if (effect != null && effect.id().equals(completion.id())) {
+            require(
+                    tally.isHandled(effect.id()),
+                    Invariant.EFFECT_DELIVERED,
+                    () -> entry.id() + " completes " + effect + ", for which no handler has succeeded.");
+            model.complete(effect);
+            completed.put(effect.id(), entry.id());
+            tally.count(Counted.EFFECT);
+            if (completion.result() != null) {
+                requireCause(entry, completion.result(), aborted);
+                result = aborted == null ? group.codec().decode(completion.result()) : null;
+            }
+        }
+        Object expected = result;
+        Object actual = fold == null ? null : fold.command();
+        require(
+                Objects.equals(expected, actual),
+                Invariant.RESULT_ONCE,
+                () -> "The completion of " + completion.id() + " at " + entry.id() + " applied " + actual
+                        + " instead of " + expected + ". The key's first effect was " + effect + ".");
+    }
+
+    private void configure(Entry entry, Members members, @Nullable Fold fold) {
+        featureLevel = members.featureLevel();
+        boolean rises = members.machineVersion() > model.version;
+        boolean migrates = rises
+                && group.releases().stream().anyMatch(each -> each.options().upgrade() != null);
+        require(
+                migrates == (fold != null),
+                Invariant.MACHINE_VERSION,
+                () -> entry.id() + " goes from version " + model.version + " to " + members.machineVersion()
+                        + ", and applied " + (fold == null ? "no migration" : fold.command()) + ".");
+        if (rises) {
+            model.version = members.machineVersion();
+            tally.count(Counted.VERSION);
+        }
+    }
+
+    private void perform(Fold fold) {
+        state = fold.result().state();
+        int effects = 0;
+        for (Action action : fold.result().actions()) {
+            if (action instanceof Action.Schedule timer) {
+                long millis = timer.delay().toMillis() + (timer.delay().toNanosPart() % 1_000_000 == 0 ? 0 : 1);
+                model.schedule(new Timer(timer.key(), time.elapsedMillis() + millis, timer.command()));
+                hadTimerInTerm = true;
+            } else if (action instanceof Action.Emit emit) {
+                effects++;
+                Effect effect = new Effect(
+                        emit.key(), fold.meta().id(-effects), fold.meta().index(), emit.effect());
+                require(tally.isNew(effect.id()), Invariant.EFFECT_ID, () -> effect + " has another effect's id.");
+                emitted.put(effect.id(), effect);
+                model.emit(effect);
+            } else {
+                model.cancel(action.key());
+            }
+        }
+    }
+
+    /** One fold may exceed the limit, but none may emit once it is reached. Sizes in bytes are not modeled. */
+    private void requireRoom(@Nullable Fold fold) {
+        if (fold == null || featureLevel < FeatureLevel.MANAGED_STATE) {
+            return;
+        }
+        for (Action action : fold.result().actions()) {
+            if (action instanceof Action.Emit) {
+                int limit = group.releases().stream()
+                        .mapToInt(each -> each.options().backlog().effects())
+                        .max()
+                        .orElseThrow();
+                int ofKey = model.backlog(action.key());
+                require(
+                        model.backlog() < limit && ofKey < Math.max(1, limit / 10),
+                        Invariant.BACKLOG_BOUND,
+                        () -> fold.command() + " emitted at index "
+                                + fold.meta().index() + " into a backlog of "
+                                + model.backlog() + ", " + ofKey + " of them with its key. The limit is " + limit
+                                + ".");
+            }
+        }
+    }
+
+    private void requireCause(Entry entry, Encoded command, Reply.@Nullable Aborted aborted) {
+        if (aborted != null && aborted.cause() == Cause.FOLD_THREW) {
+            requireThrows(entry, (Command<?>) group.codec().decode(command));
+        } else if (aborted != null) {
+            require(
+                    model.backlog() > 0,
+                    Invariant.BACKLOG_BOUND,
+                    () -> entry.id() + " was refused, although no effect awaited delivery.");
+        }
+    }
+
+    private void requireThrows(Entry entry, Command<?> command) {
+        Meta meta = time.meta(entry.index(), entry.term(), id, model.version);
+        require(
+                group.releases().stream().anyMatch(release -> throwsIn(release, command, meta)),
+                Invariant.REJECTION_STANDS,
+                () -> command + " was rejected at " + entry.id() + ", but its fold does not throw there.");
+    }
+
+    @SuppressWarnings("unchecked") // all releases have the same type of state
+    private <S> boolean throwsIn(StateMachine<S> release, Command<?> command, Meta meta) {
+        Applied<S, ?> result;
+        try {
+            result = release.unobserved().apply((S) state, command, meta);
+        } catch (Throwable thrown) {
+            return true;
+        }
+        // A dry run also rejects a command whose actions cannot be encoded. Report that cause instead.
+        for (Action action : result.actions()) {
+            if (action instanceof Action.Schedule timer) {
+                group.codec().encode(timer.command());
+            } else if (action instanceof Action.Emit emit) {
+                group.codec().encode(emit.effect());
+            }
+        }
+        return false;
+    }
+
+    private static void require(boolean holds, Invariant invariant, Supplier<String> otherwise) {
+        if (!holds) {
+            throw invariant.violatedBy(otherwise.get());
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.murmuration.testkit.sim.random;
+
+import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.testkit.sim.check.ManagedChecker;
+import io.murmuration.testkit.sim.node.FaultProfile;
+import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.node.SimNode;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks a healthy group that no client calls: it delivers its effects, fires its timers, keeps its log time running
+ * while it has timers, and otherwise writes nothing. Not thread-safe.
+ */
+final class IdleGroupChecker {
+    /** Longer than the largest gap that the log may have, but too costly for every run. */
+    private static final long LONG_WATCH = 12 * FaultProfile.SECOND;
+
+    private static final long SHORT_WATCH = 2 * FaultProfile.SECOND;
+    private static final double LONG_CHANCE = 0.2;
+
+    private final Simulation simulation;
+    private final List<SimNode> members;
+    private final ManagedChecker checker;
+    private final long timeout;
+    private final long step;
+
+    /** @param members the healthy members, which have the same group id */
+    IdleGroupChecker(Simulation simulation, RunningGroup group, List<SimNode> members) {
+        this.simulation = simulation;
+        this.members = members;
+        this.checker = group.checker().managed();
+        this.timeout = group.group().electionTimeout().toNanos();
+        this.step = Math.min(timeout / 2, FaultProfile.SECOND);
+    }
+
+    void demand() {
+        drain();
+        watch(simulation.idling().chance(LONG_CHANCE) ? LONG_WATCH : SHORT_WATCH);
+        long target = elapsed();
+        // A new leader's clock may be behind, in which case the elapsed time waits for it.
+        await(
+                () -> leader() != null && checker.nextDue(any()) > Math.min(target, elapsed()),
+                Invariant.TIMER_FIRES,
+                () -> "a timer that was due at the elapsed time " + checker.nextDue(any()) + " ms has not fired at "
+                        + elapsed() + " ms");
+        members.forEach(checker::compare);
+    }
+
+    /** A backlog may be long, so the deadline is for the next completion. */
+    private void drain() {
+        long index = members.stream()
+                .mapToLong(node -> Objects.requireNonNull(node.log()).commit())
+                .max()
+                .orElse(0);
+        for (long left = undelivered(index); left > 0; left = undelivered(index)) {
+            long before = left;
+            await(
+                    () -> undelivered(index) < before,
+                    Invariant.EFFECT_DELIVERED,
+                    () -> before + " effects up to index " + index + " are not completed");
+        }
+    }
+
+    private long undelivered(long index) {
+        return checker.undelivered(any(), index, simulation.world()::isRefused);
+    }
+
+    private void watch(long nanos) {
+        long idleSince = simulation.now();
+        long entries = 0;
+        for (long end = simulation.now() + nanos; simulation.now() < end; ) {
+            boolean timers = checker.nextDue(any()) != Long.MAX_VALUE;
+            if (timers || checker.undelivered(any(), Long.MAX_VALUE, effect -> false) > 0) {
+                idleSince = simulation.now();
+            }
+            // Surplus ticks may still be on their way.
+            if (simulation.now() - idleSince
+                    < 2 * timeout + 4 * simulation.disks().syncDelay()) {
+                entries = checker.leaderEntries(any());
+            } else if (checker.leaderEntries(any()) > entries) {
+                throw Invariant.IDLE_LOG.violatedBy("The leader appends entries without any timer or effect.");
+            }
+            if (timers) {
+                requireNoGap();
+            }
+            simulation.runUntil(simulation.now() + step);
+        }
+    }
+
+    private void requireNoGap() {
+        SimNode leader = leader();
+        long gap = leader == null ? 0 : leader.millis() - time(leader).clockMillis();
+        if (leader != null && gap > LogTime.STEP_MILLIS_MAX) {
+            throw Invariant.TIMER_FIRES.violatedBy(
+                    leader.name() + " has timers, but has applied no entry for " + gap + " ms.");
+        }
+    }
+
+    /** The elapsed time that an entry would get now, or 0 if there is no leader. */
+    private long elapsed() {
+        SimNode leader = leader();
+        return leader == null ? 0 : time(leader).at(leader.millis()).elapsedMillis();
+    }
+
+    /** The leader, once it has applied an entry of its term. */
+    private @Nullable SimNode leader() {
+        return members.stream()
+                .filter(SimNode::leads)
+                .filter(node -> machine(node).applied().term()
+                        == Objects.requireNonNull(node.log()).fence())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private SimNode any() {
+        return members.get(0);
+    }
+
+    private static LogTime time(SimNode node) {
+        return machine(node).time();
+    }
+
+    private static Machine<?> machine(SimNode node) {
+        return Objects.requireNonNull(node.machine());
+    }
+
+    private void await(BooleanSupplier holds, Invariant invariant, Supplier<String> otherwise) {
+        long end = simulation.now() + Simulation.RECOVERY * timeout;
+        while (!holds.getAsBoolean()) {
+            if (simulation.now() >= end) {
+                throw invariant.violatedBy(
+                        "After " + Simulation.RECOVERY + " election timeouts without faults, " + otherwise.get() + ".");
+            }
+            simulation.runUntil(simulation.now() + step);
+        }
+    }
+}

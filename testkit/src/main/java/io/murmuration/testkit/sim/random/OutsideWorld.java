@@ -1,0 +1,189 @@
+package io.murmuration.testkit.sim.random;
+
+import io.murmuration.Delivery;
+import io.murmuration.DeliverySettings;
+import io.murmuration.EffectHandler;
+import io.murmuration.Group;
+import io.murmuration.actor.driver.EffectRunner;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.node.ActorKind;
+import io.murmuration.testkit.sim.node.FaultProfile;
+import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.SimRandom;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the effect handlers of all groups, and simulates the receivers behind them. With
+ * {@link Fault#UNRELIABLE_RECEIVER}, a request or its acknowledgement may be late, fail or never arrive. Not
+ * thread-safe.
+ */
+final class OutsideWorld {
+    private static final int RESULT_BYTES_MAX = 131_072;
+    private static final List<Integer> CONCURRENCIES = List.of(2, 8, 256);
+
+    private final Simulation simulation;
+    private final Map<Class<?>, EffectHandler<?>> handlers;
+    private final SimRandom random;
+    private final long timeout;
+    private final DeliverySettings settings;
+    private final double failure;
+
+    /** The effects for which the application's own handler failed last time. */
+    private final Set<UUID> refused = new HashSet<>();
+
+    private final Map<Object, @Nullable Object> results = new HashMap<>();
+    private boolean calm;
+    private boolean incident;
+
+    /** What a check or a handler has thrown. The runner would take it for a failed attempt. */
+    private @Nullable Runnable rethrow;
+
+    OutsideWorld(Simulation simulation, Map<Class<?>, EffectHandler<?>> handlers, SimRandom random) {
+        this.simulation = simulation;
+        this.handlers = handlers;
+        this.random = random;
+        this.timeout = simulation.profile().timeout;
+        this.settings = new DeliverySettings(
+                Duration.ofNanos(2 * timeout),
+                Duration.ofNanos(timeout / 10),
+                Duration.ofNanos(2 * timeout),
+                random.pick(CONCURRENCIES));
+        double drawn = 0.01 + 0.3 * random.nextDouble();
+        this.failure = simulation.profile().has(Fault.UNRELIABLE_RECEIVER) ? drawn : 0;
+    }
+
+    void calm() {
+        calm = true;
+    }
+
+    /** An incident rewrites history, which the application's handlers should not see. Their results are reused. */
+    void beginIncident() {
+        incident = true;
+        refused.clear();
+    }
+
+    boolean isRefused(UUID effect) {
+        return refused.contains(effect);
+    }
+
+    /** Creates the runner for the current instance of a replica. */
+    EffectRunner runner(SimNode node, StateMachine<?> machine) {
+        EffectHandler<Object> handler = (effect, delivery) -> attempt(node, effect, delivery);
+        Group<?> group = new Group<>(node.group().name(), machine, Map.of(Object.class, handler), settings);
+        return new EffectRunner(group, node.group().codec(), RESULT_BYTES_MAX, job -> execute(node, job));
+    }
+
+    private void execute(SimNode node, Runnable job) {
+        long wait = random.around(!calm && random.chance(failure) ? timeout : 50 * FaultProfile.MICRO);
+        simulation.later(node, ActorKind.MACHINE, wait, " runs a handler", () -> {
+            job.run();
+            if (rethrow != null) {
+                rethrow.run();
+            }
+        });
+    }
+
+    private CompletionStage<?> attempt(SimNode node, Object effect, Delivery delivery) {
+        CompletableFuture<@Nullable Object> stage = new CompletableFuture<>();
+        try {
+            simulation.trace(node.label() + " delivers " + effect + " of index " + delivery.index());
+            node.environment().observer().delivers(node, effect, delivery);
+            if (fails()) {
+                lose(node, stage);
+                return stage;
+            }
+            Object result = incident ? results.get(effect) : handle(effect, delivery);
+            refused.remove(delivery.id());
+            simulation.tally().handled(delivery.id());
+            if (fails()) {
+                lose(node, stage);
+            } else {
+                answer(node, " receives an acknowledgement", () -> stage.complete(result));
+            }
+        } catch (CompletionException failed) {
+            refused.add(delivery.id());
+            answer(node, " is told that a handler failed", () -> stage.completeExceptionally(failed));
+        } catch (RuntimeException | AssertionError thrown) {
+            rethrow = () -> {
+                throw thrown;
+            };
+        }
+        return stage;
+    }
+
+    private boolean fails() {
+        return !calm && random.chance(failure);
+    }
+
+    /** The attempt fails, or hangs until it times out. */
+    private void lose(SimNode node, CompletableFuture<?> stage) {
+        if (random.chance(0.7)) {
+            answer(node, " loses a connection", () -> stage.completeExceptionally(new IOException("connection lost")));
+        }
+    }
+
+    private void answer(SimNode node, String what, Runnable complete) {
+        long wait = random.around(fails() ? timeout : 2 * simulation.profile().hop);
+        simulation.later(node, ActorKind.MACHINE, wait, what, complete);
+    }
+
+    /** @throws CompletionException if the application's handler fails */
+    private @Nullable Object handle(Object effect, Delivery delivery) {
+        CompletableFuture<?> stage;
+        try {
+            stage = call(effect, delivery).toCompletableFuture();
+        } catch (AssertionError thrown) {
+            throw Invariant.LAW.violatedBy("The handler of " + effect + " threw " + thrown + ".");
+        } catch (Exception thrown) {
+            throw new CompletionException(thrown);
+        }
+        if (!stage.isDone()) {
+            throw new InvalidHandler("The handler of " + effect + " returned a stage that is not complete. The"
+                    + " simulator has one thread and adds the delays itself, so return a completed stage.");
+        }
+        if (stage.isCancelled()) {
+            throw new CompletionException(new CancellationException());
+        }
+        Object result = stage.join();
+        if (result instanceof Command<?>) {
+            // The runner would retry a result that cannot be encoded for ever.
+            simulation.group().codec().encode(result);
+        }
+        results.put(effect, result);
+        return result;
+    }
+
+    @SuppressWarnings("unchecked") // a handler is registered under the class of its effects
+    private CompletionStage<?> call(Object effect, Delivery delivery) throws Exception {
+        for (Map.Entry<Class<?>, EffectHandler<?>> each : handlers.entrySet()) {
+            if (each.getKey().isInstance(effect)) {
+                return ((EffectHandler<Object>) each.getValue()).handle(effect, delivery);
+            }
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** A mistake in the test, which is no violation. */
+    static final class InvalidHandler extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        InvalidHandler(String message) {
+            super(message);
+        }
+    }
+}
