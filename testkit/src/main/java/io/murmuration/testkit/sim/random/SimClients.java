@@ -75,14 +75,19 @@ public final class SimClients implements CallLog {
     /** Submits a final command and a final read on each of the nodes. */
     void lastCalls(List<SimNode> nodes) {
         for (SimNode node : nodes) {
-            call(0, node, next(0), null, false, callTimeout);
+            lastCommand(node);
             call(0, node, null, null, false, callTimeout);
         }
     }
 
     /** Submits a final command on each of the nodes, which need not be members. */
     void lastCommands(List<SimNode> nodes) {
-        nodes.forEach(node -> call(0, node, next(0), null, false, callTimeout));
+        nodes.forEach(this::lastCommand);
+    }
+
+    private void lastCommand(SimNode node) {
+        Command<?> command = next(0);
+        call(0, node, command, keyOf(command), false, callTimeout);
     }
 
     @Override
