@@ -279,4 +279,30 @@ class ServiceSamplesTest {
         assertThat(result(replica.ask(new Append("b")))).isEqualTo(2);
         awaitState(replica, new Names(List.of("a", "b")));
     }
+
+    record Teams(PMap<String, Names> byName) {}
+
+    @Test
+    void anAbortedFoldLeavesNoTraceInAStateThatHasBecomeMutable() {
+        Replica<Teams> replica = start(Group.of(
+                "becomes-mutable",
+                StateMachine.startingFrom(new Teams(TreePMap.empty()))
+                        .rejectingOnException()
+                        .on(Append.class, (teams, append, meta) -> {
+                            Names team = teams.byName().getOrDefault("team", new Names(new ArrayList<>()));
+                            team.all().add(append.name());
+                            if (team.all().contains("")) {
+                                throw new IllegalArgumentException("empty name");
+                            }
+                            return Applied.of(
+                                    new Teams(teams.byName().plus("team", team)),
+                                    team.all().size());
+                        })
+                        .covering(Append.class)));
+
+        result(replica.ask(new Append("a")));
+        assertThat(failure(replica.ask(new Append("")))).isInstanceOf(NotAppliedException.FoldThrew.class);
+
+        assertThat(result(replica.ask(new Append("b")))).isEqualTo(2);
+    }
 }

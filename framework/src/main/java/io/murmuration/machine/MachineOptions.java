@@ -85,11 +85,13 @@ public record MachineOptions(
     public interface Upgrade {
         /**
          * Creates the command. This must be a pure function, because it runs on every replica and at every replay.
+         * Later releases must give the same answer for an activation that has happened.
          *
          * @param from the version until now
          * @param to the version from this entry on, which may skip some
-         * @return a command that has a fold
+         * @return a command that has a fold, or null if this activation needs none
          */
+        @Nullable
         Command<?> command(int from, int to);
     }
 }

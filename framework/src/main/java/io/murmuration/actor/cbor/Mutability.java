@@ -33,6 +33,8 @@ public final class Mutability {
     /** Deeper values, and cycles, count as mutable. */
     private static final int DEPTH_MAX = 500;
 
+    private static final int SAMPLE_VALUES = 1_000;
+
     private static final List<Class<?>> VALUES = List.of(
             String.class,
             Boolean.class,
@@ -91,6 +93,8 @@ public final class Mutability {
     };
 
     private final boolean trustsViews;
+    /** How many more values are inspected before each collection is judged by its first element alone. */
+    private long budget = Long.MAX_VALUE;
 
     private Mutability(boolean trustsViews) {
         this.trustsViews = trustsViews;
@@ -99,6 +103,17 @@ public final class Mutability {
     public static boolean isImmutable(Object value) {
         try {
             return new Mutability(true).isImmutable(value, 0);
+        } catch (RuntimeException modifiedBehindAView) {
+            return false;
+        }
+    }
+
+    /** Like {@code isImmutable}, but judges collections by their first element once it has seen many values. */
+    public static boolean looksImmutable(Object value) {
+        Mutability sample = new Mutability(true);
+        sample.budget = SAMPLE_VALUES;
+        try {
+            return sample.isImmutable(value, 0);
         } catch (RuntimeException modifiedBehindAView) {
             return false;
         }
@@ -119,6 +134,7 @@ public final class Mutability {
     }
 
     private boolean isImmutable(@Nullable Object value, int depth) {
+        budget--;
         if (value == null) {
             return true;
         }
@@ -142,12 +158,18 @@ public final class Mutability {
                 if (!isImmutable(entry.getKey(), depth) || !isImmutable(entry.getValue(), depth)) {
                     return false;
                 }
+                if (budget <= 0) {
+                    break;
+                }
             }
             return true;
         }
         for (Object element : (Collection<?>) container) {
             if (!isImmutable(element, depth)) {
                 return false;
+            }
+            if (budget <= 0) {
+                break;
             }
         }
         return true;

@@ -335,6 +335,11 @@ public class GroupCodec implements Codec {
     }
 
     @Override
+    public boolean looksImmutable(Object value) {
+        return Mutability.looksImmutable(value);
+    }
+
+    @Override
     public boolean isShareable(Object reply) {
         return Mutability.isConstant(reply);
     }

@@ -40,10 +40,22 @@ public final class MachineDriver implements Port {
         this(replica, core, budget, host, Runnable::run, null);
     }
 
+    /** Creates a driver that hashes and copies states on the same executor. */
+    public MachineDriver(
+            ReplicaId replica,
+            Machine<?> core,
+            MemoryBudget budget,
+            ReplicaHost host,
+            Executor background,
+            @Nullable EffectRunner effects) {
+        this(replica, core, budget, host, background, background, effects);
+    }
+
     /**
      * Takes a part of the node's memory budget until {@link #stop}.
      *
-     * @param background hashes and copies states; its threads call {@link ReplicaHost#toMachine}
+     * @param background hashes states; its threads call {@link ReplicaHost#toMachine}
+     * @param copying copies the state for dry runs; commands wait for that, so it must not queue behind slow jobs
      * @param effects runs the effect handlers, or null if there are none
      */
     public MachineDriver(
@@ -52,8 +64,9 @@ public final class MachineDriver implements Port {
             MemoryBudget budget,
             ReplicaHost host,
             Executor background,
+            Executor copying,
             @Nullable EffectRunner effects) {
-        this.leading = new LeaderTasksDriver(replica, core, host, background, effects);
+        this.leading = new LeaderTasksDriver(replica, core, host, copying, effects);
         this.background = background;
         this.replica = replica;
         this.core = core;

@@ -2,6 +2,7 @@ package io.murmuration.actor.replica;
 
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.metrics.GroupRecorder;
@@ -47,8 +48,10 @@ public final class MachineActor {
                     Executor hashing = actor.getSystem()
                             .dispatchers()
                             .lookup(DispatcherSelector.fromConfig(SnapshotsActor.DISPATCHER));
-                    MachineDriver driver =
-                            new MachineDriver(context.replica(), core, context.memory(), host, hashing, effects);
+                    Executor copying = job ->
+                            CompletionDispatcher.threads(actor.getSystem()).execute(job);
+                    MachineDriver driver = new MachineDriver(
+                            context.replica(), core, context.memory(), host, hashing, copying, effects);
                     driver.start();
                     return running(driver, core, context.recorder());
                 })

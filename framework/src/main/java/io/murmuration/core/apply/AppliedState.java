@@ -313,10 +313,12 @@ final class AppliedState<S> {
             managed.version = next.machineVersion();
             history.version(managed.version);
         }
-        if (upgrade == null) {
-            chain.add(id, now, Kind.MEMBERS, 0);
-        } else {
-            commit(id, now, folded(id, now, upgrade), null);
+        Folded<S> folded = upgrade == null ? null : folded(id, now, upgrade);
+        // The reply is not hashed, so a later release may add an upgrade command that does nothing for this version.
+        chain.add(id, now, Kind.MEMBERS, 0);
+        if (folded != null) {
+            adopt(id, now, folded, null);
+            managed.perform(folded.actions(), folded.meta(), chain);
         }
         members = next;
     }
@@ -346,12 +348,17 @@ final class AppliedState<S> {
     }
 
     private Reply commit(EntryId id, LogTime now, Folded<S> folded, @Nullable ReplyBatcher answers) {
-        state = folded.result().state();
-        CommandResult executed = replies.outcome(folded.command(), folded.result(), folded.meta(), answers);
-        history.add(id, now, folded.encoded(), executed.reply());
+        CommandResult executed = adopt(id, now, folded, answers);
         chain.add(id, now, executed.kind(), executed.digest());
         managed.perform(folded.actions(), folded.meta(), chain);
         return executed.reply();
+    }
+
+    private CommandResult adopt(EntryId id, LogTime now, Folded<S> folded, @Nullable ReplyBatcher answers) {
+        state = folded.result().state();
+        CommandResult executed = replies.outcome(folded.command(), folded.result(), folded.meta(), answers);
+        history.add(id, now, folded.encoded(), executed.reply());
+        return executed;
     }
 
     private Command<?> decode(Encoded encoded, Meta meta) {

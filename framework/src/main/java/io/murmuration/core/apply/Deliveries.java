@@ -93,7 +93,9 @@ final class Deliveries {
 
     /** Ends the attempts that have timed out, and starts those that may start. */
     void step(long now) {
+        int timedOut = 0;
         for (Head head = oldestRunning(); head != null && Deadline.due(head.deadline, now); head = oldestRunning()) {
+            timedOut++;
             port.abandon(head.attempt());
             failed(
                     head.attempt,
@@ -105,7 +107,8 @@ final class Deliveries {
             start(retries.remove(), now);
         }
         while (running.size() < limits.concurrency() && !fresh.isEmpty()) {
-            start(fresh.remove(), now);
+            // The oldest are likely to hang like their predecessors, so the newest gets the place of a timeout.
+            start(timedOut-- > 0 ? fresh.removeLast() : fresh.remove(), now);
         }
     }
 

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * command that is then rejected.
  */
 final class DryRuns {
+    /** No caller reads the reason, and a timer may be postponed many times. */
+    private static final Reply.Aborted POSTPONED = new Reply.Aborted(Cause.BACKLOG_FULL, "");
+
     private final Blueprint<?> blueprint;
     private final AppliedState<?> committed;
     private final LeaderPort port;
@@ -91,7 +94,10 @@ final class DryRuns {
                 aborted.put(entry.index(), reply);
                 state.fold(
                         new Entry(entry.id(), entry.timeMillis(), new Payload.Aborted(entry.payload(), reply)), null);
-                copy = mutable ? null : copy;
+                // The aborted fold may have modified the copy. An empty state can also have become mutable since.
+                if (mutable || !blueprint.codec().looksImmutable(state.state())) {
+                    copy = null;
+                }
             }
         }
         return next.result(count, aborted);
@@ -103,6 +109,9 @@ final class DryRuns {
             state.fold(entry, null);
             return null;
         } catch (BacklogFull full) {
+            if (entry.payload() instanceof Payload.Tick) {
+                return POSTPONED;
+            }
             return new Reply.Aborted(
                     Cause.BACKLOG_FULL,
                     "The command was not applied, because it emits an effect and " + full.getMessage()

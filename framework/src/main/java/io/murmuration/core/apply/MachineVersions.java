@@ -2,6 +2,7 @@ package io.murmuration.core.apply;
 
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +36,9 @@ public final class MachineVersions {
         String name = "that activates machine version " + to;
         requireImplemented(group, index, options, to);
         try {
-            return options.upgrade() == null
-                    ? null
-                    : codec.encode(options.upgrade().command(from, to));
+            Command<?> command =
+                    options.upgrade() == null ? null : options.upgrade().command(from, to);
+            return command == null ? null : codec.encode(command);
         } catch (RuntimeException thrown) {
             throw new FoldFailed(group, index, name, "could not be created", thrown);
         }

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * scheduled. Replicated state. Not thread-safe.
  */
 final class Timers {
-    private static final Comparator<Timer> FIRING_ORDER =
-            Comparator.comparingLong(Timer::dueMillis).thenComparingLong(Timer::sequence);
+    private static final Comparator<Timer> FIRING_ORDER = (one, other) -> one.dueMillis() == other.dueMillis()
+            ? Long.compare(one.sequence(), other.sequence())
+            : Long.compare(one.dueMillis(), other.dueMillis());
 
     private final Map<String, Timer> byKey = new HashMap<>();
     private final NavigableSet<Timer> inOrder = new TreeSet<>(FIRING_ORDER);

@@ -108,7 +108,8 @@ final class FeatureActivation {
     }
 
     private boolean waits(long now) {
-        return roundEnds != Deadline.NEVER || !Deadline.due(announcedBy, now);
+        // Rounds repeat for as long as a membership change holds the activation back.
+        return (roundEnds != Deadline.NEVER && mayAppend.getAsBoolean()) || !Deadline.due(announcedBy, now);
     }
 
     /** Called when something was committed or announced, and at {@link #wakeAt}. */

@@ -137,9 +137,7 @@ final class Leader {
     }
 
     void propose(String node, Propose proposed, Moment at) {
-        if (!dryRun.isWaiting()) {
-            proposals.dropAbandoned(proposed);
-        }
+        proposals.dropAbandoned(proposed);
         boolean early = awaitsActivation(proposed, at.nanos());
         Propose message = early ? proposed : known(node, proposed, at.nanos());
         if (early || overloaded(Proposals.size(message), at)) {

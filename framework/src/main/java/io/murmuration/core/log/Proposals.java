@@ -69,6 +69,8 @@ final class Proposals {
         final List<Long> serials;
         final List<Payload> payloads;
         int taken;
+        /** Whether a dry run has included it, so that it must stay in the queue. */
+        boolean peeked;
         /** How many of its payloads are known to be committed. */
         int committed;
         /** No sequence number in this or an earlier uncommitted message of its Gateway is higher. */
@@ -160,7 +162,7 @@ final class Proposals {
             return;
         }
         Set<Copy> abandoned = copies.stream()
-                .filter(copy -> copy.taken == 0 && copy.highestSerial < message.lowest())
+                .filter(copy -> !copy.peeked && copy.taken == 0 && copy.highestSerial < message.lowest())
                 .collect(Collectors.toSet());
         if (abandoned.isEmpty()) {
             return;
@@ -242,6 +244,7 @@ final class Proposals {
                 if (batch.size() == countMax || (!batch.isEmpty() && bytes > bytesMax)) {
                     return batch;
                 }
+                copy.peeked = true;
                 batch.add(new Entry(new EntryId(lastIndex + batch.size() + 1, term), copy.millis, payload));
             }
         }

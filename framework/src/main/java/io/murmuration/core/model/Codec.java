@@ -134,6 +134,16 @@ public interface Codec {
     }
 
     /**
+     * Like {@link #isImmutable}, but inspects only a few elements of each collection, so that it is fast.
+     *
+     * @param value a state
+     * @return false if something mutable was found
+     */
+    default boolean looksImmutable(Object value) {
+        return isImmutable(value);
+    }
+
+    /**
      * Returns whether a reply can be passed to another thread without copying it.
      *
      * @param reply the result of a query

@@ -308,4 +308,17 @@ class LeaderTasksTest {
 
         assertThat(jobs).hasSize(1);
     }
+
+    @Test
+    void aNewEffectOvertakesManyThatHang() {
+        for (int each = 0; each < 50; each++) {
+            group.apply(group.proposed("send" + each, mail("k" + each, "hangs")));
+        }
+        after(0);
+        group.apply(group.proposed("more", mail("new", "new")));
+
+        after(1_000);
+
+        assertThat(texts()).contains("new");
+    }
 }

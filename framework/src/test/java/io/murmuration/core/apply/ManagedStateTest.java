@@ -238,4 +238,18 @@ class ManagedStateTest {
                 .containsExactly("set", "fired", "done");
         assertThat(seen).extracting(each -> each.meta().group()).containsOnly(Scripted.GROUP);
     }
+
+    @Test
+    void anUpgradeCommandThatALaterReleaseAddsDoesNotChangeTheHashOfAnOldActivation() {
+        Scripted adds = new Scripted(builder -> builder.version(2, (from, to) -> new Scripted.Step("upgrade")));
+        Scripted skips = new Scripted(builder -> builder.version(2, (from, to) -> null));
+        Scripted original = new Scripted(builder -> builder.version(1));
+
+        Stream.of(adds, skips, original)
+                .forEach(each -> each.apply(new Payload.MembersSet(Scripted.MEMBERS.withMachineVersion(1))));
+
+        assertThat(adds.machine.state()).containsExactly("upgrade");
+        assertThat(skips.machine.state()).isEmpty();
+        assertThat(List.of(adds.machine.chain(), skips.machine.chain())).containsOnly(original.machine.chain());
+    }
 }

@@ -90,16 +90,22 @@ class DryRunGateTest {
     }
 
     @Test
-    void commandsOfADryRunStayQueuedEvenIfTheirCallerGivesUp() {
+    void abandonedCommandsAreDroppedUnlessADryRunHasIncludedThem() {
         DryRun request = proposed(1);
 
-        log.propose(
-                Logs.GATEWAY,
-                new ClientRpc.Propose(Logs.LIFE, 2, 1, 2, List.of(new ClientRpc.Proposal(2, Logs.command(8)))),
-                AT);
-        log.dryRunEnded(request.result(1, Map.of()), 0);
+        for (long serial = 2; serial <= 3; serial++) {
+            log.propose(
+                    Logs.GATEWAY,
+                    new ClientRpc.Propose(
+                            Logs.LIFE, serial, 1, serial, List.of(new ClientRpc.Proposal(serial, Logs.command(8)))),
+                    AT);
+        }
+        List<Effect> effects = log.dryRunEnded(request.result(1, Map.of()), 0);
 
         assertThat(log.entry(2)).isEqualTo(request.entries().get(0));
+        assertThat(one(effects, Effect.RunDry.class).request().entries())
+                .extracting(entry -> ((Payload.Proposed) entry.payload()).serial())
+                .containsExactly(3L);
     }
 
     @Test
