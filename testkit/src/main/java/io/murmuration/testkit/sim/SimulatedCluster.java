@@ -115,7 +115,7 @@ public final class SimulatedCluster<S> {
      */
     public static <S> SimulatedCluster<S> of(StateMachine<S> machine) {
         SimulatedCluster<S> cluster = new SimulatedCluster<>(machine);
-        cluster.codec = ProductionCodec::of;
+        cluster.codec = release -> ProductionCodec.of(release);
         return cluster;
     }
 

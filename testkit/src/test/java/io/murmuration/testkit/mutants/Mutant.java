@@ -60,6 +60,11 @@ record Mutant(
         return new Mutant(name, source, breaks, bug, expected, unitTest, String.join(",", names), from, groups);
     }
 
+    /** Allows only these faults, and runs the state machine that has timers, effects and idempotency keys. */
+    Mutant withJobs(String... names) {
+        return inWorldsWith(SimulatorTrial.JOBS + String.join(",", names));
+    }
+
     /** Starts the search at this seed, for a bug that few runs expose. */
     Mutant from(long seed) {
         return new Mutant(name, source, breaks, bug, expected, unitTest, faults, seed, groups);

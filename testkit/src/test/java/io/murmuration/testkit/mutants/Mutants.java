@@ -50,6 +50,9 @@ final class Mutants {
         all.addAll(VerifyMutants.comparing());
         all.addAll(SuccessorMutants.restores());
         all.addAll(SuccessorMutants.recoveries());
+        all.addAll(ManagedMutants.timers());
+        all.addAll(ManagedMutants.effects());
+        all.addAll(ManagedMutants.keysAndRejections());
         return all;
     }
 }

@@ -1,20 +1,27 @@
 package io.murmuration.testkit.mutants;
 
+import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.SimulatedCluster;
 import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.scenario.Jobs;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one seed in the simulator, with three or five nodes. Each mutant loads its own copy of this class. */
 public final class SimulatorTrial implements Trial {
+    /** Precedes the fault names to select the state machine {@link Jobs}. */
+    static final String JOBS = "jobs:";
+
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final Duration LASTING = Duration.ofSeconds(4);
 
     private final Fault[] faults;
     private final int groups;
+    private final boolean jobs;
 
     /**
      * Called by reflection, from another class loader.
@@ -25,14 +32,17 @@ public final class SimulatorTrial implements Trial {
     public SimulatorTrial(String faults, int groups) {
         this.faults = faults.isEmpty()
                 ? EnumSet.range(Fault.LOSS, Fault.HAND_OVER).toArray(Fault[]::new)
-                : Arrays.stream(faults.split(",", -1)).map(Fault::valueOf).toArray(Fault[]::new);
+                : Arrays.stream(faults.replace(JOBS, "").split(",", -1))
+                        .map(Fault::valueOf)
+                        .toArray(Fault[]::new);
         this.groups = groups;
+        this.jobs = faults.startsWith(JOBS);
     }
 
     @Override
     public @Nullable Finding run(long seed) {
         try {
-            SimulatedCluster.of(Chain.machine())
+            (jobs ? jobs(new Jobs(seed)) : SimulatedCluster.of(Chain.machine()))
                     .withoutEncoding()
                     .seed(seed)
                     .faults(faults)
@@ -41,12 +51,20 @@ public final class SimulatorTrial implements Trial {
                     .nodes(seed % 2 == 0 ? 3 : 5)
                     .lasting(LASTING)
                     .electionTimeout(TIMEOUT)
-                    .run(Chain::next);
+                    .run(jobs ? Jobs::next : Chain::next);
             return null;
         } catch (Violation violation) {
             return new Finding(violation.invariant(), String.valueOf(violation.getMessage()));
         } catch (RuntimeException | AssertionError thrown) {
             return new Finding("THROWN", thrown.toString());
         }
+    }
+
+    private static SimulatedCluster<?> jobs(Jobs jobs) {
+        List<StateMachine<Long>> releases = jobs.releases();
+        SimulatedCluster<Long> cluster = SimulatedCluster.of(releases.get(0))
+                .upgradingTo(releases.get(releases.size() - 1))
+                .keyed(Jobs::key);
+        return jobs.emits() ? cluster.handling(Jobs.Mail.class, Jobs::handle) : cluster;
     }
 }

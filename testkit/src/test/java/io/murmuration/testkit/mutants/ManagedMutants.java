@@ -1,0 +1,98 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in timers, effects, idempotency keys and dry runs. */
+final class ManagedMutants {
+    private static final String STATE = "core/apply/AppliedState.java";
+    private static final String TASKS = "core/apply/LeaderTasks.java";
+    private static final String TABLES = "core/apply/ManagedTables.java";
+    private static final String TICKS = "core/apply/TickSchedule.java";
+
+    private ManagedMutants() {}
+
+    static List<Mutant> timers() {
+        return List.of(
+                Mutant.of("a tick fires a timer that is not due", "timers", "a timer fires early")
+                        .patch(STATE, "timer == null || timer.dueMillis() > now.elapsedMillis()", "timer == null")
+                        .withJobs("CRASH")
+                        .caughtBy("TIMER_ONCE"),
+                Mutant.of("a fired timer stays", "timers", "a timer fires twice")
+                        .patch(STATE, "managed.timers.cancel(timer.key()); commit(", "commit(")
+                        .withJobs("CRASH")
+                        .caughtBy("TIMER_ONCE", "MANAGED_STATE"),
+                Mutant.of("a snapshot omits timers", "timers", "a timer never fires after a restart")
+                        .patch(TABLES, "timers.copy()", "List.of()")
+                        .withJobs("CRASH")
+                        .caughtBy("MANAGED_STATE"),
+                Mutant.of("no tick in an idle log", "timers", "a long timer fires late")
+                        .patch(TICKS, "LogTime.STEP_MILLIS_MAX / 2", "LogTime.STEP_MILLIS_MAX * 6")
+                        .withJobs("CRASH")
+                        .caughtBy("TIMER_FIRES"),
+                Mutant.of("a successor drops managed state", "timers", "a recovery loses timers, effects and keys")
+                        .patch(
+                                "core/apply/Succession.java",
+                                "state.managed().copy()",
+                                "io.murmuration.core.model.ManagedState.EMPTY")
+                        .withJobs("RESTORE_BACKUP", "LOST_MAJORITY")
+                        .caughtBy("MANAGED_STATE"));
+    }
+
+    static List<Mutant> effects() {
+        return List.of(
+                Mutant.of("delivers before the no-op is applied", "effects", "a new leader repeats completed effects")
+                        .patch(TASKS, "&& state.applied().term() == term", "")
+                        .withJobs("HAND_OVER", "UNRELIABLE_RECEIVER")
+                        .caughtBy("EFFECT_ORDER"),
+                Mutant.of("a repeated completion counts", "effects", "a result is applied twice")
+                        .patch(TASKS, "unsent.add(completed);", "unsent.add(completed); unsent.add(completed);")
+                        .patch(STATE, "first == null || !first.id().equals(completed.id())", "first == null")
+                        .withJobs("CRASH")
+                        .caughtBy("RESULT_ONCE", "MANAGED_STATE"),
+                Mutant.of("ids ignore the group", "effects", "effects of two groups share an id")
+                        .patch("machine/Meta.java", "group.getMostSignificantBits()", "0")
+                        .patch("machine/Meta.java", "group.getLeastSignificantBits()", "0")
+                        .withJobs("CRASH")
+                        .amongGroups(3)
+                        .caughtBy("EFFECT_ID"),
+                Mutant.of("a failed effect is dropped", "effects", "an effect is never performed")
+                        .patch("core/apply/Deliveries.java", "retries.add(head);", "")
+                        .withJobs("UNRELIABLE_RECEIVER")
+                        .caughtBy("EFFECT_DELIVERED"),
+                Mutant.of("a dry run ignores the backlog", "effects", "the backlog is unbounded")
+                        .patch("core/apply/DryRunCopy.java", "copy.enforceBacklog();", "")
+                        .withJobs("UNRELIABLE_RECEIVER")
+                        .caughtBy("BACKLOG_BOUND"));
+    }
+
+    static List<Mutant> keysAndRejections() {
+        return List.of(
+                Mutant.of("a key is not recorded", "idempotency keys", "a retry is applied again")
+                        .patch(STATE, "aborted == null || aborted.cause() != Cause.BACKLOG_FULL", "id.index() < 0")
+                        .withJobs("CRASH")
+                        .caughtBy("KEY_ONCE", "MANAGED_STATE"),
+                Mutant.of("a snapshot omits keys", "idempotency keys", "a retry is applied again after a restart")
+                        .patch(TABLES, "keys.copy()", "List.of()")
+                        .withJobs("CRASH")
+                        .caughtBy("MANAGED_STATE"),
+                Mutant.of("any command gets a key's reply", "idempotency keys", "a new command is silently dropped")
+                        .patch(STATE, "used.fingerprint() != keyed.fingerprint()", "id.index() < 0")
+                        .withJobs("CRASH")
+                        .caughtBy("KEY_ONCE"),
+                Mutant.of("an aborted command is folded", "dry runs", "a fixed release applies a rejected command")
+                        .patch(
+                                STATE,
+                                "aborted = decision.reply();",
+                                "aborted = decision.reply();"
+                                        + " if (payload instanceof Payload.Proposed p"
+                                        + " && aborted.cause() == Cause.FOLD_THREW) {"
+                                        + " try { folded(entry.id(), now, KeyedCommand.commandOf(p.command()));"
+                                        + " aborted = null; } catch (FoldFailed again) {} }")
+                        .withJobs("UPGRADE")
+                        .caughtBy("REJECTION_STANDS", "HONEST_OUTCOME"),
+                Mutant.of("a dry run survives a configuration entry", "dry runs", "the wrong command is rejected")
+                        .patch("core/log/Leader.java", "dryRun.discard(); activation.", "activation.")
+                        .withJobs("CHANGE_MEMBERS", "SLOW_MAILBOX")
+                        .caughtBy("REJECTION_STANDS", "CORE"));
+    }
+}
