@@ -668,6 +668,19 @@ public final class StateMachineTestKit<S> {
         }
 
         /**
+         * Returns the fold's reply, for example an id that later steps need.
+         *
+         * @return the reply to the step's last command
+         * @throws AssertionError if there is none, or the command was rejected
+         * @since 0.1.0
+         */
+        @SuppressWarnings("unchecked") // R is the reply type of the step's command
+        public R reply() {
+            requireLast("reply", last -> last.kind() == KitOutcome.Kind.REPLIED && last.value() != null);
+            return (R) Objects.requireNonNull(outcomes.get(outcomes.size() - 1).value());
+        }
+
+        /**
          * Returns the state after the step, for use with another assertion library.
          *
          * @return the state

@@ -21,7 +21,7 @@ final class InventoryTest {
     private final StateMachineTestKit.Then<Inventory, UUID> reserved = StateMachineTestKit.of(Inventory.machine())
             .given(new Restock("bolt", 5))
             .when("order-17", reserve);
-    private final UUID id = reserved.state().reservations().keySet().iterator().next();
+    private final UUID id = reserved.reply();
 
     @Test
     void returnsTheStockWhenAReservationExpires() {
