@@ -50,8 +50,7 @@ final class ManagedMutants {
                         .withJobs("CRASH")
                         .caughtBy("RESULT_ONCE", "MANAGED_STATE"),
                 Mutant.of("ids ignore the group", "effects", "effects of two groups share an id")
-                        .patch("machine/Meta.java", "group.getMostSignificantBits()", "0")
-                        .patch("machine/Meta.java", "group.getLeastSignificantBits()", "0")
+                        .patch(STATE, "this.groupId = blueprint.id();", "this.groupId = new UUID(0, 0);")
                         .withJobs("CRASH")
                         .amongGroups(3)
                         .caughtBy("EFFECT_ID"),
