@@ -116,10 +116,15 @@ public final class ManagedChecker {
         compare(node, image.last().index(), image.managed());
     }
 
-    void stepped(SimNode node) {
+    /** Throws a violation that was found inside a fold, before its consequences are reported. */
+    void rethrow() {
         if (violation != null) {
             throw violation;
         }
+    }
+
+    void stepped(SimNode node) {
+        rethrow();
         Machine<?> machine = node.machine();
         ManagedLog log = machine == null || !machine.hasState() ? null : logOf(node);
         if (machine == null || log == null) {

@@ -54,6 +54,7 @@ final class ManagedLog {
     private LogTime time;
     private int featureLevel;
     private boolean hadTimerInTerm;
+    private long term;
     private long leaderEntries;
 
     /** A fold that a replica has run. */
@@ -178,7 +179,8 @@ final class ManagedLog {
             model.retention = set.retention();
         } else if (payload instanceof Payload.MembersSet set) {
             configure(entry, set.members(), fold);
-        } else if (payload instanceof Payload.NoOp) {
+        } else if (entry.term() > term) {
+            term = entry.term();
             hadTimerInTerm = model.nextTimer() != null;
         }
         // A shorter retention time applies from the next entry on.

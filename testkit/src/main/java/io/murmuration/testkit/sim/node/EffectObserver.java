@@ -10,6 +10,7 @@ import io.murmuration.core.election.Effect.HandOver;
 import io.murmuration.core.election.Effect.Lead;
 import io.murmuration.core.log.Effect.Committed;
 import io.murmuration.core.log.Effect.MembersChanged;
+import io.murmuration.core.log.Effect.RunDry;
 import io.murmuration.core.log.Effect.Write;
 import io.murmuration.testkit.sim.Violation;
 
@@ -34,6 +35,8 @@ final class EffectObserver {
             }
         } else if (effect instanceof io.murmuration.core.log.Effect.Send send) {
             observer.says(node, send.node(), send.message());
+        } else if (effect instanceof RunDry) {
+            observer.awaitsDryRun(node);
         } else if (effect instanceof Write write) {
             observer.writes(node, write.record());
         } else if (effect instanceof MembersChanged changed) {

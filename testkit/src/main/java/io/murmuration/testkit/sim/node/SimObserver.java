@@ -66,6 +66,9 @@ public interface SimObserver {
     /** A node's Machine folds a command. */
     default void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {}
 
+    /** A leader's Log asks its Machine for a dry run. */
+    default void awaitsDryRun(SimNode node) {}
+
     /** A node passes an effect to its handler. */
     default void delivers(SimNode node, Object effect, Delivery delivery) {}
 

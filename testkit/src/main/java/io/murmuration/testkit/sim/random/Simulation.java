@@ -131,6 +131,16 @@ public final class Simulation {
             SimRandom own = root.split();
             groups.get(0).addReplica(new SimHost(number, own), own);
         }
+        addNeighbours(first, callers, application);
+        groups.forEach(group -> replicas.addAll(group.nodes()));
+        this.stalls = new StallInjector(this, leadership, stalled, disks, aside.split());
+        this.idlePeriods = new IdlePeriods(this, injector, groupProfile, groupProfile.split(), groupProfile.split());
+        this.strays = groupProfile.split();
+        this.localAt = new long[replicas.size() * ActorKind.COUNT * ActorKind.COUNT];
+        this.pausedUntil = new long[nodes];
+    }
+
+    private void addNeighbours(SimGroup first, int callers, SimApplication application) {
         for (int place = 1; place < groupProfile.count; place++) {
             SimGroup neighbour = groupProfile.neighbour(place, first, profile);
             RunningGroup group = new RunningGroup(
@@ -144,12 +154,6 @@ public final class Simulation {
             nodes().forEach(node -> group.addReplica(node.host(), groupProfile.split()));
             groups.add(group);
         }
-        groups.forEach(group -> replicas.addAll(group.nodes()));
-        this.stalls = new StallInjector(this, leadership, stalled, disks, aside.split());
-        this.idlePeriods = new IdlePeriods(this, injector, groupProfile, groupProfile.split(), groupProfile.split());
-        this.strays = groupProfile.split();
-        this.localAt = new long[replicas.size() * ActorKind.COUNT * ActorKind.COUNT];
-        this.pausedUntil = new long[nodes];
     }
 
     private OutsideWorld outsideWorld(
