@@ -1,6 +1,7 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
@@ -18,6 +19,10 @@ final class DryRunGate {
     private long number;
     private boolean waiting;
     private boolean continues;
+    private long overdueAt = Deadline.NEVER;
+
+    /** Whether a deadline was set since the last result. Only one is, so that a slow dry run still ends. */
+    private boolean timed;
 
     boolean isWaiting() {
         return waiting;
@@ -28,6 +33,26 @@ final class DryRunGate {
         return new DryRun(++number, entries, continues);
     }
 
+    void expectBy(long deadline) {
+        if (!timed) {
+            timed = true;
+            overdueAt = deadline;
+        }
+    }
+
+    long overdueAt() {
+        return overdueAt;
+    }
+
+    /** Returns true once, if there has been no result by the deadline. */
+    boolean becomesOverdue(long now) {
+        if (!Deadline.due(overdueAt, now)) {
+            return false;
+        }
+        overdueAt = Deadline.NEVER;
+        return true;
+    }
+
     /** Whether this is the awaited result. If so, its entries must be appended, or {@link #discard} be called. */
     boolean accept(DryRun.Result result) {
         if (!waiting || result.number() != number) {
@@ -35,6 +60,8 @@ final class DryRunGate {
         }
         waiting = false;
         continues = true;
+        timed = false;
+        overdueAt = Deadline.NEVER;
         return true;
     }
 

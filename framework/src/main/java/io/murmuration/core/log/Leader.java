@@ -51,6 +51,9 @@ final class Leader {
     static final long BATCH_BYTES = Replication.MESSAGE_BYTES;
     /** The interval between snapshot requests while the log is full, in T. */
     static final int ASK_TIMEOUTS = 10;
+    /** How long a dry run may take before the leader appends a no-op, in T. */
+    static final int DRY_RUN_TIMEOUTS = 3;
+
     /** How many reads may wait for the first commit of the term. */
     static final int READS_MAX = 1_024;
 
@@ -137,6 +140,7 @@ final class Leader {
     }
 
     void propose(String node, Propose proposed, Moment at) {
+        clocks = at;
         proposals.dropAbandoned(proposed);
         boolean early = awaitsActivation(proposed, at.nanos());
         Propose message = early ? proposed : known(node, proposed, at.nanos());
@@ -198,6 +202,7 @@ final class Leader {
 
     /** Queues the entries that the Machine requests, and returns the others to it. */
     void proposeOwn(List<Payload> payloads, Moment at) {
+        clocks = at;
         List<Payload> accepted = new ArrayList<>(payloads.size());
         List<Payload> unknown = new ArrayList<>(0);
         List<Payload> excess = new ArrayList<>(0);
@@ -339,6 +344,8 @@ final class Leader {
             } else {
                 List<Entry> next = proposals.peek(state.tail().lastIndex(), term, BATCH_BYTES, DryRunGate.ENTRIES_MAX);
                 state.emit(new Effect.RunDry(dryRun.request(next)));
+                dryRun.expectBy(
+                        Deadline.after(now, DRY_RUN_TIMEOUTS * state.settings().timeoutNanos()));
             }
         }
     }
@@ -427,11 +434,19 @@ final class Leader {
         if (transfer.wake(now)) {
             flush(now);
         }
+        if (dryRun.becomesOverdue(now)
+                && !transfer.holdsBack()
+                && !state.members().deleted()) {
+            // A leader whose Machine hangs resigns only to a node that has applied more, which takes an entry.
+            dryRun.discard();
+            append(List.of(new Entry(new EntryId(state.tail().lastIndex() + 1, term), millisAt(now), new NoOp())), now);
+            flush(now);
+        }
     }
 
     long wakeAt() {
         long at = Deadline.earlier(Deadline.earlier(replication.wakeAt(), coordinator.wakeAt()), transfer.wakeAt());
-        return Deadline.earlier(at, activation.wakeAt());
+        return Deadline.earlier(Deadline.earlier(at, dryRun.overdueAt()), activation.wakeAt());
     }
 
     /** Ends the leadership and refuses all pending proposals and reads. */
@@ -502,10 +517,14 @@ final class Leader {
         }
         dryRun.discard();
         activation.forgetFormerMembers();
-        long millis = clocks.millis() + (now - clocks.nanos()) / 1_000_000;
+
         EntryId id = new EntryId(state.tail().lastIndex() + 1, term);
-        append(List.of(new Entry(id, millis, new MembersSet(members))), now);
+        append(List.of(new Entry(id, millisAt(now), new MembersSet(members))), now);
         replication.meet(now);
+    }
+
+    private long millisAt(long now) {
+        return clocks.millis() + (now - clocks.nanos()) / 1_000_000;
     }
 
     private void append(List<Entry> batch, long now) {

@@ -92,6 +92,10 @@ final class ManagedMutants {
                 Mutant.of("a dry run survives a configuration entry", "dry runs", "the wrong command is rejected")
                         .patch("core/log/Leader.java", "dryRun.discard(); activation.", "activation.")
                         .withJobs("CHANGE_MEMBERS", "SLOW_MAILBOX")
-                        .caughtBy("REJECTION_STANDS", "CORE"));
+                        .caughtBy("REJECTION_STANDS", "CORE"),
+                Mutant.of("no entry while a dry run hangs", "dry runs", "a leader whose Machine hangs never resigns")
+                        .patch("core/log/Leader.java", "DRY_RUN_TIMEOUTS = 3;", "DRY_RUN_TIMEOUTS = 3_000;")
+                        .withJobs("HUNG_FOLD")
+                        .caughtBy("PROMPT_RESIGNATION"));
     }
 }

@@ -140,6 +140,7 @@ public final class InvariantChecker implements SimObserver {
 
     @Override
     public void taken(SimNode node, Image<?> image) {
+        rethrowFromFold();
         outcomes.taken(node, image);
         managed.taken(node, image);
     }
@@ -183,6 +184,7 @@ public final class InvariantChecker implements SimObserver {
 
     @Override
     public void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
+        rethrowFromFold();
         outcomes.folded(node, command, meta, before, result);
         managed.folded(node, command, meta, result);
     }
@@ -190,6 +192,19 @@ public final class InvariantChecker implements SimObserver {
     @Override
     public void delivers(SimNode node, Object effect, Delivery delivery) {
         managed.delivers(node, effect, delivery);
+    }
+
+    @Override
+    public void awaitsDryRun(SimNode node) {
+        if (leadership != null) {
+            leadership.awaitsDryRun(node);
+        }
+    }
+
+    /** A replica may survive a violation inside its fold. It is reported before its consequences. */
+    private void rethrowFromFold() {
+        outcomes.stepped();
+        managed.rethrow();
     }
 
     public ManagedChecker managed() {

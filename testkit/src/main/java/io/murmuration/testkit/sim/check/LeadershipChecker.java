@@ -101,6 +101,10 @@ public final class LeadershipChecker {
         long behindSince;
 
         long runsSince;
+
+        /** When its stalled Machine was first asked for a dry run, or -1. */
+        long dryRunSince = -1;
+
         long cooldownUntil;
         /** The last term in which it asked another node to campaign. */
         long transferTerm = -1;
@@ -180,11 +184,24 @@ public final class LeadershipChecker {
             own.behindSince = now;
         }
         long log = stalled.span(node, ActorKind.LOG, now);
-        long hangs = Math.min(own.hangs(log, now), now - own.replaceableSince);
+        if (stalled.rest(node, ActorKind.MACHINE, now) == 0 || own.leadsTerm < 0) {
+            own.dryRunSince = -1;
+        }
+        long dryRun =
+                own.dryRunSince < 0 ? 0 : Math.min(now - own.dryRunSince, stalled.span(node, ActorKind.MACHINE, now));
+        long hangs = Math.min(Math.max(own.hangs(log, now), dryRun), now - own.replaceableSince);
         if (hangs > RESIGNS_TIMEOUTS * timeout + timeout / 2) {
             throw Invariant.PROMPT_RESIGNATION.violatedBy(
                     node.name() + " is still the leader, although for " + hangs / FaultProfile.MILLI + " ms "
                             + what(own, log, now) + ", and " + names(healthy) + " are healthy.");
+        }
+    }
+
+    /** Nothing is appended until the dry run ends, so the stall counts although no other node has applied more. */
+    void awaitsDryRun(SimNode node) {
+        Observed own = seen.get(node.number());
+        if (own.dryRunSince < 0 && stalled.rest(node, ActorKind.MACHINE, subject.now()) > 0) {
+            own.dryRunSince = subject.now();
         }
     }
 
