@@ -87,7 +87,9 @@ public final class SimClients implements CallLog {
 
     private void lastCommand(SimNode node) {
         Command<?> command = next(0);
-        call(0, node, command, keyOf(command), false, callTimeout);
+        // A member that lost its disk early may block the feature level that keys need.
+        String key = group.checker().managed().isActive() ? keyOf(command) : null;
+        call(0, node, command, key, false, callTimeout);
     }
 
     @Override
