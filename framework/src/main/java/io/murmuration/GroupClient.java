@@ -48,7 +48,7 @@ public interface GroupClient {
      * Submits a command under an idempotency key, with {@code murmuration.ask-timeout} as the timeout. The group
      * applies at most one command for each key while it retains the key, by default for 24 hours. A repeated call, from
      * any node or process, gets the first reply or rejection. It is therefore safe to retry after an
-     * {@link OutcomeUnknownException}.
+     * {@link OutcomeUnknownException}. Its subclass {@link OutcomeUnknownException.ReplyLost} is final for the key.
      *
      * @param key a value that identifies the request within the group, such as an order number; 1 to 256 characters
      * @param command the command, which must be equal in each call with this key

@@ -3,6 +3,7 @@ package com.example.inventory;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.murmuration.NotAppliedException;
+import io.murmuration.OutcomeUnknownException;
 import io.murmuration.Replica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -89,6 +90,9 @@ final class HttpApi {
             return new Response(200, String.valueOf(result.toCompletableFuture().join()));
         } catch (CompletionException failed) {
             Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+            if (cause instanceof NotAppliedException.FoldThrew) {
+                return new Response(500, "The request failed and changed nothing. The leader's log has the cause.");
+            }
             return new Response(statusOf(cause), String.valueOf(cause.getMessage()));
         }
     }
@@ -97,8 +101,8 @@ final class HttpApi {
         if (failure instanceof NotAppliedException.KeyReused) {
             return 422; // The key belongs to a different command.
         }
-        if (failure instanceof NotAppliedException.FoldThrew) {
-            return 500; // A bug in the fold. Nothing changed.
+        if (failure instanceof OutcomeUnknownException.ReplyLost) {
+            return 410; // The command was applied, but its reply is not available. Do not retry.
         }
         if (failure instanceof NotAppliedException.Rejected) {
             return 409; // The fold rejected the command.

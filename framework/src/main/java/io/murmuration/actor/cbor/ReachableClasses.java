@@ -2,7 +2,9 @@ package io.murmuration.actor.cbor;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -50,14 +52,23 @@ public final class ReachableClasses {
         }
     }
 
+    /** Visits the implementations that Jackson's annotations name. */
+    private void visitAnnotated(AnnotatedElement element) {
+        JsonSubTypes subtypes = element.getAnnotation(JsonSubTypes.class);
+        if (subtypes != null) {
+            Stream.of(subtypes.value()).forEach(each -> visit(each.value()));
+        }
+        JsonDeserialize target = element.getAnnotation(JsonDeserialize.class);
+        if (target != null) {
+            Stream.<Class<?>>of(target.as(), target.keyAs(), target.contentAs()).forEach(this::visit);
+        }
+    }
+
     private void explore(Class<?> type) {
         if (type.isSealed()) {
             Stream.of(type.getPermittedSubclasses()).forEach(this::visit);
         }
-        JsonSubTypes subtypes = type.getAnnotation(JsonSubTypes.class);
-        if (subtypes != null) {
-            Stream.of(subtypes.value()).forEach(each -> visit(each.value()));
-        }
+        visitAnnotated(type);
         try {
             TypeFactory factory = TypeFactory.defaultInstance();
             JavaType owner = factory.constructType(type);
@@ -65,6 +76,7 @@ public final class ReachableClasses {
                 if (!Modifier.isTransient(field.getModifiers()) && ReleasedRecords.isStored(type, field.getName())) {
                     JavaType declaring = owner.findSuperType(field.getDeclaringClass());
                     visit(factory.resolveMemberType(field.getGenericType(), declaring.getBindings()));
+                    visitAnnotated(field);
                 }
             }
         } catch (LinkageError | TypeNotPresentException | IllegalArgumentException unresolvable) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.murmuration.NotAppliedException;
+import io.murmuration.OutcomeUnknownException;
 import io.murmuration.Replica;
 import io.murmuration.examples.inventory.Inventory.Confirm;
 import io.murmuration.examples.inventory.Inventory.Reserve;
@@ -106,8 +107,11 @@ final class HttpApi implements HttpHandler {
         if (failure instanceof NotAppliedException.KeyReused) {
             return error(422, "This Idempotency-Key belongs to a different request. Use a new key.");
         }
-        if (failure instanceof NotAppliedException.FoldThrew threw) {
-            return error(500, threw.reason());
+        if (failure instanceof NotAppliedException.FoldThrew) {
+            return error(500, "The request failed and changed nothing. The leader's log has the cause.");
+        }
+        if (failure instanceof OutcomeUnknownException.ReplyLost) {
+            return error(410, "The request was applied, but its reply is no longer available. Do not retry.");
         }
         if (failure instanceof NotAppliedException.Rejected rejected) {
             return rejected.value(Shortage.class)
