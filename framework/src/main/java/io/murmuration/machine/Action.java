@@ -52,7 +52,7 @@ public sealed interface Action {
     /**
      * Emits an effect.
      *
-     * @param key effects with the same key are delivered in order, one at a time
+     * @param key effects with the same key are first delivered in order
      * @param effect the value for the handler
      * @since 0.1.0
      */

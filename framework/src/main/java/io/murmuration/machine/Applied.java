@@ -146,7 +146,8 @@ public record Applied<S, R>(
     /**
      * Emits an effect. Once this command is committed, the leader passes it to its handler, at least once.
      *
-     * @param key effects with the same key are delivered in order, one at a time; 1 to 256 characters
+     * @param key effects with the same key are first delivered in order, but a duplicate can arrive late; 1 to 256
+     *     characters
      * @param effect a value of a type that was declared with {@link StateMachine.Builder#emitting}
      * @return a copy of this result with the effect
      * @since 0.1.0

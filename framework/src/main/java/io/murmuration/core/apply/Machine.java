@@ -8,6 +8,7 @@ import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.machine.StateMachine;
 import java.util.ArrayDeque;
@@ -164,7 +165,7 @@ public final class Machine<S> {
      * @return the effects to perform
      */
     public List<Effect> slice() {
-        if (isPaused()) {
+        if (mustWait()) {
             continues = false;
             return List.of();
         }
@@ -336,11 +337,22 @@ public final class Machine<S> {
     }
 
     private List<Effect> resume(List<Effect> effects) {
-        if (!continues && !backlog.isEmpty() && !isPaused()) {
+        if (!continues && !backlog.isEmpty() && !mustWait()) {
             continues = true;
             effects.add(new Effect.Continue());
         }
         return effects;
+    }
+
+    private boolean mustWait() {
+        return pausedAt != NOT_PAUSED || captures.pause() || waitsForCopy();
+    }
+
+    /**
+     * A no-op passes. Otherwise a slow copy would count as a stall, and every new leader would resign during its own.
+     */
+    private boolean waitsForCopy() {
+        return copying && (backlog.isEmpty() || !(backlog.element().entry().payload() instanceof Payload.NoOp));
     }
 
     /** Pauses folding while the state is copied for dry runs, or resumes it. */
@@ -482,7 +494,7 @@ public final class Machine<S> {
     private @Nullable RuntimeException foldSlice(ReplyBatcher answers, List<Effect> notices) {
         for (int count = 0; count < SLICE_ENTRIES; count++) {
             Pending next = backlog.peek();
-            if (next == null) {
+            if (next == null || waitsForCopy()) {
                 return null;
             }
             try {

@@ -321,4 +321,16 @@ class LeaderTasksTest {
 
         assertThat(texts()).contains("new");
     }
+
+    @Test
+    void onlyNoOpsAreAppliedWhileTheStateIsCopied() {
+        tasks.dryRun(new DryRun(1, group.next(group.proposed("next")), false));
+        after(0);
+
+        group.apply(new Payload.NoOp(), group.proposed("later"));
+        assertThat(group.machine.applied().index()).isEqualTo(2);
+        Till.drained(group.machine, tasks.copied(jobs.remove(0).get()));
+
+        assertThat(group.machine.state()).containsExactly("later");
+    }
 }
