@@ -303,7 +303,9 @@ final class Progress {
     long pin(long timeout, long now) {
         long sign = state == State.SNAPSHOTTING ? pulledAt : heardAt;
         boolean waitedFor = pulled > 0 && state != State.DAMAGED && now - sign < timeout;
-        return waitedFor ? Math.max(pulled, match) : CompactedPrefix.NO_PIN;
+        // A repeated offer can make it pull a newer snapshot after it has installed one and is being sent entries.
+        long from = state == State.SNAPSHOTTING ? pulled : Math.min(pulled, state == State.PROBING ? next - 1 : match);
+        return waitedFor ? Math.max(from, match) : CompactedPrefix.NO_PIN;
     }
 
     /** The in-flight message with this sequence number, or null. */

@@ -251,6 +251,21 @@ class LogSnapshotTest {
     }
 
     @Test
+    void aNeedlessPullOfANewerSnapshotDoesNotReleaseTheEntriesThatAreBeingSent() {
+        ReplicatedLog log = leaderThatDropped(3);
+        long sequence = offer(mismatch(log, "a", EntryId.NONE, 0)).sequence();
+        log.pulled(peer("a"), 3, 0);
+        commitAll(log);
+        log.compact(held(5, 1), 1);
+        log.receive(peer("a"), new Matched(2, sequence, 3), 1);
+
+        log.pulled(peer("a"), 5, 2);
+        log.compact(held(6, 2), 2);
+
+        assertThat(log.base()).isEqualTo(id(3, 1));
+    }
+
+    @Test
     void whoDoesNotPullHoldsUpNothingHoweverOftenItSpeaks() {
         ReplicatedLog log = leaderThatDropped(3);
         mismatch(log, "a", EntryId.NONE, 0);
