@@ -127,6 +127,7 @@ final class RecoveryChecker {
     /** Requires a hash from every healthy member, in runs that compare states. */
     private void compare(int triesMax) {
         StateComparisons comparisons = group.comparisons();
+        boolean waited = false;
         for (int tries = 1; comparisons != null; tries++) {
             // A gateway learns the group's id shortly after its replica has started.
             simulation.runUntil(simulation.now() + timeout);
@@ -141,6 +142,12 @@ final class RecoveryChecker {
                     .map(SimNode::name)
                     .allMatch(result.hashes()::containsKey)) {
                 return;
+            }
+            if (tries >= triesMax && !waited && healthy().stream().anyMatch(node -> node.machine() == null)) {
+                // A replica that is still restarting declines at once, so the tries have given it almost no time.
+                waited = true;
+                await(() -> healthy().stream().allMatch(node -> node.machine() != null), "a replica has not restarted");
+                continue;
             }
             require(
                     tries < triesMax,
