@@ -67,6 +67,11 @@ final class BoundsIT {
                     .atMost(hanging.plus(LONG))
                     .during(hanging)
                     .until(peak::isBounded);
+            // A slow machine needs longer to write more than the log can hold.
+            await().pollInterval(Duration.ofSeconds(1))
+                    .atMost(hanging.multipliedBy(5))
+                    .until(() -> peak.isBounded()
+                            && TallyNodes.status(leader, "applied") - warm > hanging.toSeconds() * 200);
             long before = TallyNodes.status(leader, "applied");
             hangs.resume();
             long start = System.nanoTime();
