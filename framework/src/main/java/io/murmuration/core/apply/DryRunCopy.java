@@ -34,4 +34,9 @@ public final class DryRunCopy {
             return new DryRunCopy(null, true, failure);
         }
     }
+
+    @Override
+    public String toString() {
+        return state == null ? "no copy" : "copy at " + state.applied();
+    }
 }

@@ -1,8 +1,10 @@
 package io.murmuration.core.model;
 
 import io.murmuration.core.model.ClientRpc.Reply;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Asks the leader's Machine to fold entries that Log has not appended yet.
@@ -36,9 +38,9 @@ public record DryRun(long number, List<Entry> entries, boolean continues) {
      * @param aborted the entries that must be logged as {@link Payload.Aborted}, by index
      */
     public record Result(long term, long number, int count, Map<Long, Reply.Aborted> aborted) {
-        /** Copies the map. */
+        /** Copies the map in index order, so that a trace prints it alike in every JVM. */
         public Result {
-            aborted = Map.copyOf(aborted);
+            aborted = aborted.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(aborted));
         }
     }
 }

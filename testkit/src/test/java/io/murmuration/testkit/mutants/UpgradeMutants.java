@@ -56,7 +56,7 @@ final class UpgradeMutants {
     static List<Mutant> pausing() {
         return List.of(
                 Mutant.of("folds while paused", "mutable states", "a snapshot includes commands after its index")
-                        .patch(MACHINE, "        if (isPaused()) {", "        if (isPaused() && backlog.isEmpty()) {")
+                        .patch(MACHINE, "        if (mustWait()) {", "        if (mustWait() && backlog.isEmpty()) {")
                         .inWorldsWith("MUTABLE_STATE", "SLOW_MAILBOX")
                         .caughtBy("STILL_STATE"),
                 Mutant.of("never resumes", "mutable states", "a replica stops applying after a snapshot")
