@@ -1,7 +1,9 @@
 package io.murmuration.core.model;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /** Messages between the Logs of a group's replicas (§5.3). */
@@ -100,7 +102,8 @@ public sealed interface LogRpc extends Rpc {
     record TypesKnown(long term, long sequence, Set<String> types) implements LogRpc {
         /** Copies the set. */
         public TypesKnown {
-            types = Set.copyOf(types);
+            // Sorted, so that a trace prints it alike in every JVM.
+            types = Collections.unmodifiableSet(new TreeSet<>(types));
         }
     }
 
