@@ -25,6 +25,7 @@
     <module>persistence</module>
     <module>cluster-bootstrap</module>
     <module>testkit</module>
+    <module>chaos</module>
     <module>benchmarks</module>
     <module>examples/counter</module>
     <module>examples/bank</module>
@@ -70,10 +71,13 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <xchart.version>3.8.8</xchart.version>
+    <uplot.version>1.6.30</uplot.version>
+    <asm.version>9.11.1</asm.version>
 
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <selenium.version>4.55.0</selenium.version>
     <jimfs.version>1.3.2</jimfs.version>
     <japicmp.version>0.27.0</japicmp.version>
     <spring-boot.version>3.5.16</spring-boot.version>
