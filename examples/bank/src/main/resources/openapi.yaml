@@ -38,6 +38,8 @@ paths:
                 $ref: '#/components/schemas/Account'
         '400':
           $ref: '#/components/responses/malformed'
+        '403':
+          $ref: '#/components/responses/crossOrigin'
         '408':
           $ref: '#/components/responses/tooSlow'
         '413':
@@ -92,6 +94,8 @@ paths:
                 $ref: '#/components/schemas/AccountAt'
         '400':
           $ref: '#/components/responses/malformed'
+        '403':
+          $ref: '#/components/responses/crossOrigin'
         '404':
           $ref: '#/components/responses/noSuchAccount'
         '408':
@@ -158,6 +162,8 @@ paths:
                     $ref: '#/components/schemas/Index'
         '400':
           $ref: '#/components/responses/malformed'
+        '403':
+          $ref: '#/components/responses/crossOrigin'
         '404':
           $ref: '#/components/responses/noSuchAccount'
         '408':
@@ -349,6 +355,9 @@ components:
         application/problem+json:
           schema:
             $ref: '#/components/schemas/Problem'
+    crossOrigin:
+      description: A browser sent the request for a page of another origin ("cross-origin"). The request had no effect.
+      content: *problem
     noSuchAccount:
       description: An account is not open ("no-such-account").
       content: *problem

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -62,6 +63,9 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--management-port", paramLabel = "PORT", description = "Default: 7625 plus the node's position.")
     private int managementPort;
 
+    @Mixin
+    private final OriginOptions origins = new OriginOptions();
+
     @Option(names = "--until-stdin-ends", hidden = true)
     private boolean untilStdinEnds;
 
@@ -71,7 +75,7 @@ final class NodeCommand implements Callable<Integer> {
         if (untilStdinEnds) {
             endWithStdin();
         }
-        BankNode node = BankNode.start(self, members, dir);
+        BankNode node = BankNode.start(self, members, dir, origins.list());
         PrintWriter out = spec.commandLine().getOut();
         out.println(
                 "READY " + id + " " + self.url() + "/ management http://" + host + ":" + self.managementPort() + "/");

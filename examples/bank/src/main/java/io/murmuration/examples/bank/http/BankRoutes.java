@@ -21,6 +21,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,6 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
@@ -71,10 +73,31 @@ public final class BankRoutes extends AllDirectives {
      * @return the route to bind
      */
     public Route route() {
+        return route(new OriginGuard("localhost", List.of()));
+    }
+
+    Route route(OriginGuard guard) {
         ExceptionHandler failures = ExceptionHandler.newBuilder()
                 .matchAny(failure -> complete(Failures.response(failure)))
                 .build();
-        return handleRejections(rejections(), () -> handleExceptions(failures, this::routes));
+        return handleRejections(rejections(), () -> handleExceptions(failures, () -> guarded(guard, this::routes)));
+    }
+
+    /** Guards by method and not by path, so that a new route cannot be forgotten. */
+    private Route guarded(OriginGuard guard, Supplier<Route> routes) {
+        return extractRequest(request -> guard.refusal(request.method().value(), name -> headers(request, name))
+                .<Route>map(problem -> complete(problem.response()))
+                .orElseGet(routes));
+    }
+
+    static List<String> headers(HttpRequest request, String lowerCaseName) {
+        List<String> values = new ArrayList<>();
+        for (HttpHeader header : request.getHeaders()) {
+            if (header.is(lowerCaseName)) {
+                values.add(header.value());
+            }
+        }
+        return values;
     }
 
     private Route routes() {

@@ -4,6 +4,7 @@ import io.murmuration.Replica;
 import io.murmuration.examples.bank.ledger.Ledger;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
@@ -40,11 +41,27 @@ public final class BankServer {
      */
     public static CompletionStage<BankServer> bind(
             ActorSystem<?> system, Replica<Ledger> bank, String host, int port, LongSupplier diskBytes) {
+        return bind(system, bank, host, port, diskBytes, new OriginGuard(host, List.of()));
+    }
+
+    /**
+     * Binds the interface, with further origins that may write.
+     *
+     * @param guard decides which browsers may write
+     * @return the server; fails if the port is taken
+     */
+    public static CompletionStage<BankServer> bind(
+            ActorSystem<?> system,
+            Replica<Ledger> bank,
+            String host,
+            int port,
+            LongSupplier diskBytes,
+            OriginGuard guard) {
         EventStream events = new EventStream(bank, diskBytes);
         return Http.get(system)
                 .newServerAt(host, port)
                 .withSettings(settings(system))
-                .bind(new BankRoutes(bank, events).route())
+                .bind(new BankRoutes(bank, events).route(guard))
                 .thenApply(binding -> new BankServer(binding, events));
     }
 

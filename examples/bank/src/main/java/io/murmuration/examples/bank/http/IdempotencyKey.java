@@ -1,7 +1,6 @@
 package io.murmuration.examples.bank.http;
 
 import io.murmuration.examples.bank.ledger.BankCommand;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -19,12 +18,7 @@ record IdempotencyKey(String value, boolean usable) {
     private static final String NAME = "Idempotency-Key";
 
     static IdempotencyKey of(HttpRequest request) {
-        List<String> given = new ArrayList<>();
-        for (HttpHeader header : request.getHeaders()) {
-            if (header.is("idempotency-key")) {
-                given.add(header.value());
-            }
-        }
+        List<String> given = BankRoutes.headers(request, "idempotency-key");
         if (given.isEmpty()) {
             return new IdempotencyKey(UUID.randomUUID().toString(), true);
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param field the invalid part of the request, or null
  * @param index the log index at which the ledger refused the request, or null
  */
-record Problem(
+public record Problem(
         int status,
         String code,
         String title,
@@ -31,7 +31,8 @@ record Problem(
     private static final ContentType CONTENT_TYPE =
             ContentTypes.create(MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8));
 
-    static Problem of(int status, String code, String title, String detail) {
+    /** Creates a problem without a field or an index. */
+    public static Problem of(int status, String code, String title, String detail) {
         return new Problem(status, code, title, detail, null, null);
     }
 

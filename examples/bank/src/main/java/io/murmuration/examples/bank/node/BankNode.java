@@ -9,6 +9,7 @@ import io.murmuration.examples.bank.fleet.FleetException;
 import io.murmuration.examples.bank.fleet.NodeSpec;
 import io.murmuration.examples.bank.fleet.Ports;
 import io.murmuration.examples.bank.http.BankServer;
+import io.murmuration.examples.bank.http.OriginGuard;
 import io.murmuration.examples.bank.ledger.Ledger;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,10 +36,11 @@ public final class BankNode {
      * @param members the name and address of each initial member, as {@code name=host:port}; with discovery, the name
      *     is enough for other nodes
      * @param dir the data directory; the node uses the subdirectory of its name
+     * @param origins the origins that may write, besides the node's own
      * @return the running node, with its HTTP port bound
      * @throws FleetException if a port is taken or the directory cannot be used
      */
-    public static BankNode start(NodeSpec self, List<String> members, Path dir) {
+    public static BankNode start(NodeSpec self, List<String> members, Path dir, List<String> origins) {
         Ports.requireFree(List.of(self));
         Path data = dir.resolve(self.id());
         try {
@@ -50,7 +52,13 @@ public final class BankNode {
         MurmurationNode node = MurmurationNode.start(config(self, members, data));
         Replica<Ledger> bank = node.start(Group.of(GROUP, Ledger.machine()));
         try {
-            BankServer server = BankServer.bind(node.system(), bank, self.host(), self.httpPort(), new DiskUse(data))
+            BankServer server = BankServer.bind(
+                            node.system(),
+                            bank,
+                            self.host(),
+                            self.httpPort(),
+                            new DiskUse(data),
+                            new OriginGuard(self.host(), origins))
                     .toCompletableFuture()
                     .join();
             CoordinatedShutdown.get(node.system())

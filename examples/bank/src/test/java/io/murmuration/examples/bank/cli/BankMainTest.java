@@ -36,6 +36,7 @@ class BankMainTest {
                 "up --nodes many | many",
                 "node --id n9 | members",
                 "node --id n1 --member n1 | n1=127.0.0.1:25521",
+                "node --id n1 --origin bank.example | is not an origin",
                 "load | FILE",
                 "load x --in-flight 0 | --in-flight",
                 "kill | NODE"
