@@ -3,9 +3,11 @@ package io.murmuration.actor;
 import io.murmuration.core.apply.ManagedView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
+import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.List;
+import java.util.Map;
 
 /** One actor's part of a replica's {@link io.murmuration.Status}. */
 public sealed interface StatusPart {
@@ -13,16 +15,39 @@ public sealed interface StatusPart {
      * Election's part.
      *
      * @param view the core's view
+     * @param contacts whom it hears
      */
-    record OfElection(View view) implements StatusPart {}
+    record OfElection(View view, Contacts contacts) implements StatusPart {
+        public OfElection(View view) {
+            this(view, Contacts.NONE);
+        }
+    }
+
+    /**
+     * Whom Election hears.
+     *
+     * @param quiescent whether the group is quiescent, so that silence is normal
+     * @param silenceNanos the time since the last message of each node that has sent one
+     */
+    record Contacts(boolean quiescent, Map<String, Long> silenceNanos) {
+        public static final Contacts NONE = new Contacts(false, Map.of());
+    }
 
     /**
      * Log's part.
      *
      * @param view the core's view
      * @param otherGroups the nodes that belong to another group of the same name
+     * @param termStarts the first retained entry of each of the newest terms, oldest first
      */
-    record OfLog(LogView view, List<Notice> otherGroups) implements StatusPart {}
+    record OfLog(LogView view, List<Notice> otherGroups, List<EntryId> termStarts) implements StatusPart {
+        /** The maximum size of {@link #termStarts}. */
+        public static final int TERMS_MAX = 64;
+
+        public OfLog(LogView view, List<Notice> otherGroups) {
+            this(view, otherGroups, List.of());
+        }
+    }
 
     /**
      * Machine's part.

@@ -7,6 +7,7 @@ import io.murmuration.core.apply.ManagedView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
+import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param machine the Machine actor's reply
  * @param snapshots the Snapshots actor's reply
  * @param otherGroups the nodes that belong to another group of this name
+ * @param contacts whom the Election actor hears
+ * @param termStarts the first retained entry of each of the log's newest terms, oldest first
  */
 public record StatusReplies(
         String group,
@@ -46,7 +49,9 @@ public record StatusReplies(
         @Nullable LogView log,
         StatusPart.@Nullable OfMachine machine,
         @Nullable SnapshotsView snapshots,
-        List<Notice> otherGroups) {
+        List<Notice> otherGroups,
+        StatusPart.Contacts contacts,
+        List<EntryId> termStarts) {
 
     /** How long the replica's actors have to answer. */
     public static final Duration TIMEOUT = Duration.ofMillis(1_500);
@@ -67,6 +72,37 @@ public record StatusReplies(
      * @param members the known members of the group
      */
     public record Down(String role, String why, List<String> members) {}
+
+    /** Creates replies without contacts and terms. */
+    public StatusReplies(
+            String group,
+            String groupId,
+            String node,
+            long timeoutNanos,
+            @Nullable Down down,
+            String trouble,
+            @Nullable ClientView gateway,
+            @Nullable View election,
+            @Nullable LogView log,
+            StatusPart.@Nullable OfMachine machine,
+            @Nullable SnapshotsView snapshots,
+            List<Notice> otherGroups) {
+        this(
+                group,
+                groupId,
+                node,
+                timeoutNanos,
+                down,
+                trouble,
+                gateway,
+                election,
+                log,
+                machine,
+                snapshots,
+                otherGroups,
+                StatusPart.Contacts.NONE,
+                List.of());
+    }
 
     public static StatusReplies down(
             String group, @Nullable UUID id, GroupSettings settings, String role, String why, List<String> members) {
@@ -119,7 +155,9 @@ public record StatusReplies(
                 part instanceof StatusPart.OfLog reply ? reply.view() : log,
                 part instanceof StatusPart.OfMachine reply ? reply : machine,
                 part instanceof StatusPart.OfSnapshots reply ? reply.view() : snapshots,
-                part instanceof StatusPart.OfLog reply ? reply.otherGroups() : otherGroups);
+                part instanceof StatusPart.OfLog reply ? reply.otherGroups() : otherGroups,
+                part instanceof StatusPart.OfElection reply ? reply.contacts() : contacts,
+                part instanceof StatusPart.OfLog reply ? reply.termStarts() : termStarts);
     }
 
     /** Adds the Gateway's part to the replies of a replica that is not running. */
@@ -136,7 +174,9 @@ public record StatusReplies(
                 log,
                 machine,
                 snapshots,
-                otherGroups);
+                otherGroups,
+                contacts,
+                termStarts);
     }
 
     /** Whether all four actors have replied. */

@@ -18,7 +18,9 @@ import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.StoreRecord;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -36,11 +38,16 @@ public final class ElectionDriver implements Effect.Port {
         void drain();
     }
 
+    private static final int SENDERS_MAX = 256;
+
     private final ReplicaId replica;
     private final Election core;
     private final ReplicaHost host;
     private final FailureDetector detector;
     private final WakeTimer timer;
+    /** When each node last sent a message, for the status only. At most {@link #SENDERS_MAX}. */
+    private final Map<String, Long> heardAt = new HashMap<>();
+
     private List<String> watched = List.of();
 
     /** Whether heartbeats may be batched with those of other groups. Those that a read waits for are not. */
@@ -71,7 +78,10 @@ public final class ElectionDriver implements Effect.Port {
     }
 
     public StatusPart status() {
-        return new StatusPart.OfElection(core.view(host.nanos()));
+        long now = host.nanos();
+        Map<String, Long> silence = new HashMap<>();
+        heardAt.forEach((node, at) -> silence.put(node, now - at));
+        return new StatusPart.OfElection(core.view(now), new StatusPart.Contacts(core.isQuiescent(), silence));
     }
 
     private List<Effect> decide(ElectionMessage message, long now) {
@@ -126,6 +136,10 @@ public final class ElectionDriver implements Effect.Port {
             return List.of();
         }
         host.accepted(wire);
+        if (heardAt.size() >= SENDERS_MAX) {
+            heardAt.clear();
+        }
+        heardAt.put(wire.from().node(), now);
         return core.received(wire.from(), rpc, now);
     }
 

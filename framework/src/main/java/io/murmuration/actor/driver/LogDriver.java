@@ -48,7 +48,7 @@ public final class LogDriver {
     }
 
     public StatusPart status() {
-        return new StatusPart.OfLog(core.view(host.nanos()), otherGroups);
+        return new StatusPart.OfLog(core.view(host.nanos()), otherGroups, core.termStarts(StatusPart.OfLog.TERMS_MAX));
     }
 
     public void stop() {

@@ -14,7 +14,9 @@ import io.murmuration.Status;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.StatusReplies;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.status.Explainer;
+import io.murmuration.actor.status.ReplicaView;
 import io.murmuration.actor.watch.WatchStreams;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Order;
@@ -284,6 +286,16 @@ public final class GatewayReplica<S> implements Replica<S> {
     @Override
     public CompletionStage<Explanation> explain() {
         return fromStatus(Explainer::explain);
+    }
+
+    /** Returns the status and explanation of one moment, with the details that the console shows. */
+    public CompletionStage<ReplicaView> view() {
+        return fromStatus(ReplicaView::of);
+    }
+
+    /** {@return what this replica has recorded} */
+    public GroupRecorder recorder() {
+        return handle.recorder();
     }
 
     /** Completes on the callers' executor, so that their callbacks block neither an actor nor the timer. */

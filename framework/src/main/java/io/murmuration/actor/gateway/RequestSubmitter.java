@@ -9,7 +9,7 @@ import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.actor.metrics.GroupRecorder;
-import io.murmuration.actor.metrics.RequestRecorder;
+import io.murmuration.actor.metrics.RequestObserver;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Encodings;
@@ -212,7 +212,7 @@ public final class RequestSubmitter {
 
     /** Sends a request to the Gateway. If the Gateway stops before it processes the request, the stage fails. */
     private <T> CompletionStage<T> tell(GatewayMessage.Asked asked) {
-        RequestRecorder requests = recorderOf(asked);
+        RequestObserver requests = recorderOf(asked);
         if (requests != null) {
             requests.observe(asked.outcome(), asked.askedAt());
         }
@@ -228,7 +228,7 @@ public final class RequestSubmitter {
     }
 
     /** Returns null for an admin request, which is not recorded. */
-    private @Nullable RequestRecorder recorderOf(GatewayMessage.Asked asked) {
+    private @Nullable RequestObserver recorderOf(GatewayMessage.Asked asked) {
         if (asked instanceof GatewayMessage.Ask) {
             return recorder.asks();
         } else if (asked instanceof GatewayMessage.Read read) {
@@ -271,7 +271,7 @@ public final class RequestSubmitter {
                 + " no longer accepts requests on this node, and this request was not executed: " + why);
     }
 
-    private static <T> CompletionStage<T> refused(@Nullable RequestRecorder requests, MurmurationException failure) {
+    private static <T> CompletionStage<T> refused(@Nullable RequestObserver requests, MurmurationException failure) {
         if (requests != null) {
             requests.refused(failure);
         }

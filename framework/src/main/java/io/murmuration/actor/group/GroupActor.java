@@ -434,6 +434,7 @@ public final class GroupActor implements ReplicaActors.Supervisor {
         }
 
         private Behavior<GroupMessage> stop(String reason) {
+            context.recorder().history().stopped(reason);
             gateway.tell(new GatewayMessage.ReplicaDown("stopped", reason));
             return stopActors();
         }

@@ -50,6 +50,10 @@ public final class GroupProbe {
         return group;
     }
 
+    List<String> members() {
+        return recorder.history().nodes();
+    }
+
     /** Returns a future that completes when a reply has arrived. */
     CompletableFuture<?> ask() {
         takeReply();

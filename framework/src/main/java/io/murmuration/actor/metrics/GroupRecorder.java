@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupRecorder {
     private final NodeRecorder node;
+    private final GroupHistory history = new GroupHistory();
+    private volatile @Nullable CommandTally tally;
     private @Nullable UUID groupId;
     private long commitCounted;
     private long leaderTermCounted;
@@ -28,13 +30,28 @@ public final class GroupRecorder {
         this.node = node;
     }
 
-    /** {@return a recorder that records nothing} */
+    /** {@return a recorder that records no metrics} */
     public static GroupRecorder disabled() {
         return new GroupRecorder(new NodeRecorder(false));
     }
 
-    public RequestRecorder asks() {
-        return node.asks;
+    public RequestObserver asks() {
+        CommandTally own = tally;
+        return own == null ? node.asks : own;
+    }
+
+    /** Returns the group's commands since the first call, so that a group that nobody views pays nothing for them. */
+    public synchronized CommandTally.Counts commands() {
+        CommandTally own = tally;
+        if (own == null) {
+            own = new CommandTally(node.asks);
+            tally = own;
+        }
+        return own.counts();
+    }
+
+    public GroupHistory history() {
+        return history;
     }
 
     public RequestRecorder reads(boolean local) {
@@ -94,6 +111,11 @@ public final class GroupRecorder {
 
     /** Counts the effects of the cores that stand for an event, and ignores all others. */
     public void effect(Object effect) {
+        if (effect instanceof Became became) {
+            history.became(became.role(), became.term(), became.why());
+        } else if (effect instanceof LeaderIs news) {
+            history.leaderIs(news.term(), news.leader());
+        }
         if (!node.enabled) {
             return;
         }

@@ -2,8 +2,10 @@ package io.murmuration.actor.metrics;
 
 import com.typesafe.config.Config;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -95,6 +97,13 @@ public final class NodeMetrics implements Extension {
     public Runnable removalOf(String group) {
         GroupProbe probe = probes.get(group);
         return probe == null ? () -> {} : () -> probes.remove(group, probe);
+    }
+
+    /** Returns the members of all groups that have a replica on this node, without asking the replicas. */
+    public Set<String> members() {
+        Set<String> members = new HashSet<>();
+        probes.values().forEach(probe -> members.addAll(probe.members()));
+        return members;
     }
 
     /** Exports to a registry whose gauges are updated periodically. */

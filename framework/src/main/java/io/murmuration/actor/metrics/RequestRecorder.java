@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Counts and times one kind of request, for all groups of a node. Every request is counted. Updating a Micrometer timer
  * costs a tenth of a read, so beyond {@link #TIMED_PER_SECOND} only a random sample is timed. Thread-safe.
  */
-public final class RequestRecorder {
+public final class RequestRecorder implements RequestObserver {
     static final int TIMED_PER_SECOND = 10_000;
     static final int SAMPLE_ONE_IN = 64;
 
@@ -36,14 +36,23 @@ public final class RequestRecorder {
         succeeded = counter(RequestOutcome.OK);
     }
 
-    /** Records a request when it completes. {@code askedAt} is its start, from {@code System.nanoTime}. */
+    @Override
     public void observe(PendingResult result, long askedAt) {
-        if (enabled) {
-            result.observeWith(shouldTime(askedAt) ? failure -> countAndTime(failure, askedAt) : untimed);
+        PendingResult.Observer observer = observer(askedAt);
+        if (observer != null) {
+            result.observeWith(observer);
         }
     }
 
-    /** Counts a request that failed before it reached the Gateway. */
+    /** Returns what records the completion of a request, or null if metrics are off. */
+    PendingResult.@Nullable Observer observer(long askedAt) {
+        if (!enabled) {
+            return null;
+        }
+        return shouldTime(askedAt) ? failure -> countAndTime(failure, askedAt) : untimed;
+    }
+
+    @Override
     public void refused(Throwable failure) {
         if (enabled) {
             count(failure);

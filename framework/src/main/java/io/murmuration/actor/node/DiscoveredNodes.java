@@ -1,7 +1,9 @@
 package io.murmuration.actor.node;
 
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -18,6 +20,7 @@ public final class DiscoveredNodes implements Extension {
 
     private final AtomicBoolean wanted = new AtomicBoolean();
     private volatile BiConsumer<String, String> directory = (node, address) -> {};
+    private volatile Function<String, Optional<String>> addresses = node -> Optional.empty();
 
     private DiscoveredNodes() {}
 
@@ -49,6 +52,20 @@ public final class DiscoveredNodes implements Extension {
      */
     public void found(String node, String address) {
         directory.accept(node, address);
+    }
+
+    /**
+     * Looks a node up in the directory.
+     *
+     * @param node its name
+     * @return its Artery {@code host:port}, from any source; empty if it is unknown
+     */
+    public Optional<String> addressOf(String node) {
+        return addresses.apply(node);
+    }
+
+    void resolveWith(Function<String, Optional<String>> lookup) {
+        addresses = lookup;
     }
 
     /** Called for every message to such a node, so it avoids a contended write. */

@@ -62,6 +62,7 @@ public final class NodeDirectory {
         this.configured = read(system.settings().config().getConfig("murmuration.addresses"));
         this.discovery = DiscoveredNodes.get(system);
         discovery.reportTo(this::discovered);
+        discovery.resolveWith(this::whereIs);
     }
 
     /** Returns the routes to a group's actors on other nodes. */

@@ -1,5 +1,6 @@
 package io.murmuration.actor.replica;
 
+import io.murmuration.MembersView;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
@@ -8,6 +9,7 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StoreMessage;
+import io.murmuration.actor.WatchMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.ReplicaHost;
@@ -119,6 +121,9 @@ final class ActorHost implements ReplicaHost {
 
     @Override
     public void toGateway(GatewayMessage message) {
+        if (message instanceof WatchMessage.MembersAre news) {
+            recorder.history().membersAre(MembersView.of(news.members()));
+        }
         refs.gateway().tell(message);
     }
 

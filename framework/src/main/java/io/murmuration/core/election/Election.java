@@ -326,6 +326,11 @@ public final class Election {
         return roles.view(now);
     }
 
+    /** {@return whether the group is quiescent on this node} */
+    public boolean isQuiescent() {
+        return roles.isQuiescent();
+    }
+
     private void tick(boolean drained, long now) {
         long slack = state.timeout / 4;
         if (Deadline.due(timeoutAt(), now)) {

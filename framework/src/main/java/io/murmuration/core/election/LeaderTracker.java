@@ -64,6 +64,10 @@ final class LeaderTracker {
         return everHeard && !leaderDown.known() ? Math.max(0, now - heardAt - quiescentGrace()) : Long.MAX_VALUE;
     }
 
+    boolean isQuiescent() {
+        return dozing != null;
+    }
+
     LeaderDownHint leaderDown() {
         return leaderDown;
     }

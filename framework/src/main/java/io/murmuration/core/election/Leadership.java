@@ -63,6 +63,10 @@ final class Leadership {
         updateMembers(now);
     }
 
+    boolean isQuiescent() {
+        return dozing;
+    }
+
     /** When the next round is due. */
     long beatAt() {
         return beatAt;

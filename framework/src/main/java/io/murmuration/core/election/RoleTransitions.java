@@ -188,6 +188,10 @@ final class RoleTransitions {
         return new View(role(), state.term(), leader, why, state.stalls.health(now), others);
     }
 
+    boolean isQuiescent() {
+        return leadership == null ? leaderTracker.isQuiescent() : leadership.isQuiescent();
+    }
+
     private void requestVote(Peer from, ElectionRpc.RequestVote request, long now) {
         if (voteHandler.refusesAtOnce(request, now)) {
             voteHandler.refuse(from);

@@ -93,6 +93,11 @@ final class LogTail {
         return startBefore(index);
     }
 
+    /** The first entry of each of the newest terms in the tail, oldest first. */
+    List<EntryId> termStarts(int max) {
+        return List.copyOf(starts.subList(Math.max(0, starts.size() - max), starts.size()));
+    }
+
     private EntryId startBefore(long index) {
         if (index <= base.index() || index > last.index()) {
             throw new IndexOutOfBoundsException(

@@ -398,6 +398,11 @@ public final class ReplicatedLog {
         return LogView.of(state, members, follower, proposals, leader, now);
     }
 
+    /** {@return the first retained entry of each term, oldest first, for at most the newest {@code max} terms} */
+    public List<EntryId> termStarts(int max) {
+        return state.tail().termStarts(max);
+    }
+
     /** {@return the match index of each other member, by node; empty unless this Log leads} */
     public SortedMap<String, Long> matched() {
         return leader == null ? new TreeMap<>() : leader.matched();
