@@ -1,6 +1,8 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.murmuration.bootstrap.admin.Routing.get;
+import static io.murmuration.bootstrap.admin.Routing.only;
+
 import io.murmuration.bootstrap.management.AdminAccess;
 import java.time.Duration;
 import java.util.Collections;
@@ -14,13 +16,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.http.javadsl.model.HttpMethod;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.Allow;
 import org.apache.pekko.http.javadsl.server.Directives;
-import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.management.javadsl.ManagementRouteProvider;
@@ -30,19 +29,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the admin API below {@code /murmuration} on the management port. A GET changes nothing, and every other method
- * needs admin credentials. Thread-safe.
+ * Serves the admin API and the console below {@code /murmuration} on the management port. A GET changes nothing, and
+ * every other method of the API needs admin credentials. Thread-safe.
  *
  * @since 0.1.0
  */
 public final class AdminRoutes implements ManagementRouteProvider {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);
-    private static final Set<String> ROOTS = Set.of("groups", "explain", "drain", "undrain", "operations", "backups");
+    private static final Set<String> ROOTS =
+            Set.of("groups", "explain", "drain", "undrain", "operations", "backups", "console");
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
     private static final Duration DOWNLOAD_STALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final ExtendedActorSystem system;
     private final LocalNode node;
+    private final SharedReport statuses;
+    private final SharedReport explanations;
+    private final ClusterViews views;
+    private final ConsoleFiles files;
     private final Operations operations;
     private final Backups backups;
     private final Duration waitMax;
@@ -55,6 +59,10 @@ public final class AdminRoutes implements ManagementRouteProvider {
     public AdminRoutes(ExtendedActorSystem system) {
         this.system = system;
         this.node = new LocalNode(system);
+        this.statuses = new SharedReport(() -> node.report(node::status));
+        this.explanations = new SharedReport(() -> node.report(node::explain));
+        this.views = ClusterViews.of(system);
+        this.files = ConsoleFiles.of(system);
         this.operations = new Operations(system);
         this.backups = new Backups(system, DOWNLOAD_STALL_TIMEOUT);
         ServerSettings.Timeouts timeouts = ServerSettings.create(system).getTimeouts();
@@ -67,22 +75,20 @@ public final class AdminRoutes implements ManagementRouteProvider {
     @Override
     public Route routes(ManagementRouteProviderSettings settings) {
         AdminAccess access = AdminAccess.of(system.settings().config());
-        return Directives.pathPrefix(
-                "murmuration",
-                () -> Directives.pathPrefix(
-                        PathMatchers.segments(),
-                        path -> path.isEmpty() || !ROOTS.contains(path.get(0))
-                                ? Directives.reject()
-                                : Directives.extractRequest(request -> route(access, request, path))));
+        views.announce(settings.selfBaseUri());
+        return Routing.below(
+                (request, path) -> ROOTS.contains(path.get(0)) ? route(access, request, path) : Directives.reject());
     }
 
     private Route route(AdminAccess access, HttpRequest request, List<String> path) {
-        Supplier<Route> served = () -> Directives.completeWithFuture(CompletableFuture.completedStage(request)
-                .thenCompose(same -> serve(request, path))
-                .exceptionally(failure -> ApiException.of(failure).response()));
+        if (path.get(0).equals("console")) {
+            return Directives.encodeResponse(() ->
+                    Routing.respond(() -> files.serve(request, path.subList(1, path.size()))));
+        }
+        Supplier<Route> served = () -> Routing.respond(() -> serve(request, path));
         // The result of an operation may name a backup.
         boolean open = request.method().equals(HttpMethods.GET) && !path.get(0).equals("operations");
-        return open ? served.get() : access.requireAdmin(served);
+        return open ? Directives.encodeResponse(served) : access.requireAdmin(served);
     }
 
     private CompletionStage<HttpResponse> serve(HttpRequest request, List<String> path) {
@@ -90,10 +96,12 @@ public final class AdminRoutes implements ManagementRouteProvider {
         String action = String.join("/", path.subList(Math.min(2, path.size()), path.size()));
         String pattern = path.get(0) + (path.size() > 1 ? "/*" : "") + (action.isEmpty() ? "" : "/" + action);
         return switch (pattern) {
-            case "groups" -> get(request, () -> node.report(node::status));
-            case "explain" -> get(request, () -> node.report(node::explain));
+            case "groups" -> get(request, statuses::get);
+            case "explain" -> get(request, explanations::get);
             case "groups/*" -> get(request, () -> node.status(node.replica(subject)));
             case "groups/*/explain" -> get(request, () -> node.explain(node.replica(subject)));
+            case "groups/*/view" -> get(request, () -> views.view(subject));
+            case "groups/*/views" -> get(request, () -> views.views(subject));
             case "operations/*" -> only(HttpMethods.GET, request, () -> operations.await(subject, waitOf(request)));
             case "backups/*" -> post(request, body -> CompletableFuture.completedStage(backups.download(subject)));
             case "drain" -> start(request, body -> Drain.start(system, node, body));
@@ -121,10 +129,6 @@ public final class AdminRoutes implements ManagementRouteProvider {
                 Documents.response(200, Documents.object().put("node", node.name())));
     }
 
-    private static CompletionStage<HttpResponse> get(HttpRequest request, Supplier<CompletionStage<ObjectNode>> read) {
-        return only(HttpMethods.GET, request, () -> read.get().thenApply(json -> Documents.response(200, json)));
-    }
-
     private CompletionStage<HttpResponse> start(HttpRequest request, Function<RequestBody, Operations.Work> work) {
         Duration wait = waitOf(request);
         return post(request, body -> operations.await(operations.start(() -> work.apply(body)), wait));
@@ -144,17 +148,6 @@ public final class AdminRoutes implements ManagementRouteProvider {
                                     body);
                             return handler.apply(body);
                         }));
-    }
-
-    private static CompletionStage<HttpResponse> only(
-            HttpMethod method, HttpRequest request, Supplier<CompletionStage<HttpResponse>> handler) {
-        if (request.method().equals(method)) {
-            return handler.get();
-        }
-        return CompletableFuture.completedStage(
-                new ApiException(405, "bad_request", "This route takes only " + method.value() + ".")
-                        .response()
-                        .addHeader(Allow.create(method)));
     }
 
     private Duration waitOf(HttpRequest request) {

@@ -9,7 +9,12 @@ import io.murmuration.Finding;
 import io.murmuration.MembersView;
 import io.murmuration.StateComparison;
 import io.murmuration.Status;
+import io.murmuration.actor.metrics.CommandTally;
+import io.murmuration.actor.metrics.GroupHistory;
+import io.murmuration.actor.status.ReplicaView;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeMap;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -68,8 +73,46 @@ final class Documents {
     static ObjectNode explanation(Explanation explanation) {
         ObjectNode json = object().put("group", explanation.group())
                 .put("node", explanation.node())
-                .put("healthy", explanation.replicatesWell())
-                .put("summary", explanation.summary());
+                .put("healthy", explanation.replicatesWell());
+        return withFindings(json, explanation);
+    }
+
+    static ObjectNode view(ReplicaView view, List<GroupHistory.Event> history, CommandTally.Counts commands) {
+        ObjectNode json = withFindings(status(view.status()), view.explanation())
+                .put("quiescent", view.quiescent())
+                .put("electionTimeoutMillis", view.electionTimeout().toMillis())
+                .put("nowMillis", System.currentTimeMillis());
+        ArrayNode terms = json.putArray("terms");
+        for (ReplicaView.TermRun run : view.terms()) {
+            terms.addObject().put("term", run.term()).put("first", run.first()).put("last", run.last());
+        }
+        ArrayNode hears = json.putArray("hears");
+        for (ReplicaView.Contact contact : view.hears()) {
+            Duration ago = contact.ago();
+            hears.addObject()
+                    .put("node", contact.node())
+                    .put("agoMillis", ago == null ? null : Long.valueOf(ago.toMillis()))
+                    .put("heard", contact.heard());
+        }
+        ArrayNode events = json.putArray("events");
+        for (GroupHistory.Event event : history) {
+            events.addObject()
+                    .put("atMillis", event.atMillis())
+                    .put("kind", event.kind().name().toLowerCase(Locale.ROOT))
+                    .put("term", event.term())
+                    .put("leader", event.leader())
+                    .put("text", event.text());
+        }
+        ObjectNode requests = json.putObject("requests")
+                .put("completed", commands.completed())
+                .put("failed", commands.failed());
+        commands.latencyBoundsMicros().forEach(requests.putArray("latencyBoundsMicros")::add);
+        commands.latencyCounts().forEach(requests.putArray("latencyCounts")::add);
+        return json;
+    }
+
+    private static ObjectNode withFindings(ObjectNode json, Explanation explanation) {
+        json.put("summary", explanation.summary());
         ArrayNode findings = json.putArray("findings");
         for (Finding finding : explanation.findings()) {
             findings.addObject()

@@ -3,6 +3,8 @@ package io.murmuration.bootstrap.admin;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
+import io.murmuration.actor.gateway.GatewayReplica;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.node.QuarantineStatus;
 import io.murmuration.actor.replica.PrioritySuspension;
 import java.time.Duration;
@@ -73,6 +75,19 @@ final class LocalNode {
 
     CompletionStage<ObjectNode> explain(Replica<?> replica) {
         return replica.explain().thenApply(Documents::explanation);
+    }
+
+    CompletionStage<ObjectNode> view(String group) {
+        GatewayReplica<?> replica = (GatewayReplica<?>) replica(group);
+        GroupRecorder recorder = replica.recorder();
+        return replica.view()
+                .thenApply(view -> Documents.view(view, recorder.history().events(), recorder.commands())
+                        .put("drained", suspension().covers(group)));
+    }
+
+    /** The members that the replica knew last. Unlike a status, this does not wait for a stalled replica. */
+    List<String> members(String group) {
+        return ((GatewayReplica<?>) replica(group)).recorder().history().nodes();
     }
 
     /** Asks all replicas at once, so that the report takes two seconds at most, however many of them are stalled. */

@@ -5,6 +5,7 @@ import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -34,6 +35,8 @@ public final class AdminAccess {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
 
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(\\S+)");
+
+    private static final Pattern BASIC = Pattern.compile("(?i)Basic +(\\S+)");
 
     /** Empty if no token is configured. */
     private final byte[] token;
@@ -87,6 +90,33 @@ public final class AdminAccess {
         });
     }
 
+    /**
+     * Like {@link #requireAdmin}, but also accepts the token as the password of HTTP Basic, and has a browser ask for
+     * it. Only for routes that change nothing, because a browser adds that password to requests from other sites too.
+     */
+    Route requireViewer(Supplier<Route> inner) {
+        return Directives.extractRequest(request -> {
+            Optional<String> presented = bearerToken(request).or(() -> basicPassword(request));
+            if (hasCertificate(request) || presented.filter(this::isToken).isPresent()) {
+                return inner.get();
+            }
+            HttpResponse refusal = refusal(presented.isPresent());
+            RawHeader basic = RawHeader.create("WWW-Authenticate", "Basic realm=\"murmuration\"");
+            return Directives.complete(token.length == 0 ? refusal : refusal.addHeader(basic));
+        });
+    }
+
+    /** Ignores the user name. */
+    private static Optional<String> basicPassword(HttpRequest request) {
+        try {
+            return credentials(request, BASIC)
+                    .map(encoded -> new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8))
+                    .map(pair -> pair.substring(pair.indexOf(':') + 1));
+        } catch (IllegalArgumentException notBase64) {
+            return Optional.empty();
+        }
+    }
+
     private boolean hasCertificate(HttpRequest request) {
         return tls
                 && request.getAttribute(AttributeKeys.sslSession)
@@ -95,10 +125,14 @@ public final class AdminAccess {
     }
 
     private static Optional<String> bearerToken(HttpRequest request) {
+        return credentials(request, BEARER);
+    }
+
+    private static Optional<String> credentials(HttpRequest request, Pattern scheme) {
         return request.getHeader("Authorization")
-                .map(header -> BEARER.matcher(header.value()))
+                .map(header -> scheme.matcher(header.value()))
                 .filter(Matcher::matches)
-                .map(bearer -> bearer.group(1));
+                .map(match -> match.group(1));
     }
 
     /** The time taken depends only on the length of the first argument of isEqual, which the client knows. */

@@ -6,6 +6,7 @@ import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
@@ -14,6 +15,8 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.HttpsConnectionContext;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
@@ -29,6 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ManagementServer {
     private static final Logger LOG = LoggerFactory.getLogger(ManagementServer.class);
+    private static final Set<HttpMethod> READS = Set.of(HttpMethods.GET, HttpMethods.HEAD);
 
     private ManagementServer() {}
 
@@ -51,8 +55,17 @@ public final class ManagementServer {
         HttpsConnectionContext https = https(NodeTls.get(system));
         Route routes = management.getRoutes(settings -> settings.withHttpsConnectionContext(https));
         Set<String> open = healthCheckPaths(config);
-        Route guarded = Directives.extractUri(
-                uri -> open.contains(uri.getPathString()) ? routes : access.requireAdmin(() -> routes));
+        Pattern console =
+                Pattern.compile(Pattern.quote(basePath(config)) + "murmuration/(console|groups|explain)(/.*)?");
+        Route guarded = Directives.extractRequest(request -> {
+            String path = request.getUri().getPathString();
+            if (open.contains(path)) {
+                return routes;
+            }
+            boolean views =
+                    READS.contains(request.method()) && console.matcher(path).matches();
+            return views ? access.requireViewer(() -> routes) : access.requireAdmin(() -> routes);
+        });
         var http = management.settings();
         return Http.get(system)
                 .newServerAt(http.getHttpEffectiveBindHostname(), http.getHttpEffectiveBindPort())
@@ -81,11 +94,15 @@ public final class ManagementServer {
                 """).withFallback(config));
     }
 
-    private static Set<String> healthCheckPaths(Config config) {
+    private static String basePath(Config config) {
         String base = config.getString("pekko.management.http.base-path");
+        return base.isEmpty() ? "/" : "/" + base + "/";
+    }
+
+    private static Set<String> healthCheckPaths(Config config) {
         return Stream.of("liveness-path", "readiness-path", "startup-path")
                 .map(key -> config.getString("pekko.management.health-checks." + key))
-                .map(path -> (base.isEmpty() ? "/" : "/" + base + "/") + path)
+                .map(path -> basePath(config) + path)
                 .collect(Collectors.toUnmodifiableSet());
     }
 }

@@ -1,0 +1,111 @@
+package io.murmuration.bootstrap.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.http.javadsl.model.Uri;
+
+/**
+ * Collects the views of other nodes for the console: through Pekko remoting, or from their management port if remoting
+ * is silent. Thread-safe; one per ActorSystem.
+ */
+final class ClusterViews implements Extension {
+    private static final Duration REMOTING_HEAD_START = Duration.ofMillis(200);
+    /** A stalled replica answers after two seconds at the latest. */
+    private static final long TIMEOUT_MILLIS = 2_500;
+
+    private static final int GROUPS_MAX = 64;
+    private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "[::]");
+
+    private static final AbstractExtensionId<ClusterViews> ID = new AbstractExtensionId<>() {
+        @Override
+        public ClusterViews createExtension(ExtendedActorSystem system) {
+            return new ClusterViews(system);
+        }
+    };
+
+    private final ExtendedActorSystem system;
+    private final LocalNode local;
+    private final ViewClient http;
+    private final ActorRef messenger;
+    /** The most recently viewed last; at most {@link #GROUPS_MAX}. */
+    private final Map<String, GroupViews> groups = new LinkedHashMap<>(16, 0.75f, true);
+
+    private ClusterViews(ExtendedActorSystem system) {
+        ViewClient client = new ViewClient(system);
+        this.system = system;
+        this.local = new LocalNode(system);
+        this.http = client;
+        this.messenger = system.systemActorOf(
+                Props.create(ViewMessenger.class, () -> new ViewMessenger(client)), ViewMessenger.NAME);
+    }
+
+    /** From the first call on, this node answers the others. */
+    static ClusterViews of(ClassicActorSystemProvider system) {
+        return ID.get(system);
+    }
+
+    /** Tells the other nodes the base URL of this node's management port. */
+    void announce(Uri management) {
+        Uri reachable = WILDCARDS.contains(management.getHost().address())
+                ? management.host(
+                        system.provider().getDefaultAddress().getHost().orElse("localhost"))
+                : management;
+        String url = reachable.toString().replaceFirst("/$", "") + "/murmuration";
+        messenger.tell(new ViewMessenger.ServesAt(url), ActorRef.noSender());
+    }
+
+    /** Whether a node can be asked without remoting. */
+    boolean knowsUrlOf(String node) {
+        return http.urlOf(node) != null;
+    }
+
+    CompletionStage<ObjectNode> view(String group) {
+        return local.view(group);
+    }
+
+    CompletionStage<ObjectNode> views(String group) {
+        List<String> members = local.members(group);
+        return viewsOf(group).collect(members);
+    }
+
+    private synchronized GroupViews viewsOf(String group) {
+        GroupViews views = groups.computeIfAbsent(
+                group, name -> new GroupViews(name, local.name(), node -> ask(node, name), system.dispatcher()));
+        if (groups.size() > GROUPS_MAX) {
+            groups.remove(groups.keySet().iterator().next());
+        }
+        return views;
+    }
+
+    private CompletionStage<JsonNode> ask(String node, String group) {
+        if (node.equals(local.name())) {
+            return CompletableFuture.completedStage(group)
+                    .thenCompose(local::view)
+                    .thenApply(view -> view);
+        }
+        CompletableFuture<JsonNode> view = new CompletableFuture<>();
+        messenger.tell(new ViewMessenger.Ask(node, group, view), ActorRef.noSender());
+        Runnable fallback = () -> {
+            if (!view.isDone()) {
+                // A failure decides nothing, because remoting may still answer.
+                http.fetch(node, group).thenAccept(view::complete);
+            }
+        };
+        system.scheduler().scheduleOnce(REMOTING_HEAD_START, fallback, system.dispatcher());
+        return view.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,77 @@
+package io.murmuration.bootstrap.admin;
+
+import io.murmuration.bootstrap.MurmurationNode;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * Serves the console's view of one group from an application's own Pekko HTTP server, so that a page of the application
+ * can embed it. The routes change nothing and check no credentials, so put them behind the application's own access
+ * rules. Thread-safe.
+ *
+ * <pre>{@code
+ * Route routes = concat(ConsoleRoutes.of(node).group("bank"), own);
+ * }</pre>
+ *
+ * @since 0.1.0
+ */
+public final class ConsoleRoutes {
+    private final ClusterViews views;
+    private final ConsoleFiles files;
+
+    private ConsoleRoutes(ClassicActorSystemProvider system) {
+        this.views = ClusterViews.of(system);
+        this.files = ConsoleFiles.of(system.classicSystem());
+    }
+
+    /**
+     * Returns the routes of a node. They work whether or not it has a management port.
+     *
+     * @param node the running node
+     * @return the routes
+     */
+    public static ConsoleRoutes of(MurmurationNode node) {
+        return of(node.system());
+    }
+
+    /**
+     * Returns the routes of your own ActorSystem. From this call on, the node also answers the consoles of other nodes.
+     *
+     * @param system the node's ActorSystem, classic or typed
+     * @return the routes
+     */
+    public static ConsoleRoutes of(ClassicActorSystemProvider system) {
+        return new ConsoleRoutes(system);
+    }
+
+    /**
+     * Returns a route for the files below {@code murmuration/console}, and for {@code view} and {@code views} below
+     * {@code murmuration/groups/GROUP}. It rejects all other paths.
+     *
+     * @param group the name of the only group to show; it may be started later
+     * @return the route
+     */
+    public Route group(String group) {
+        List<String> view = List.of("groups", group, "view");
+        List<String> all = List.of("groups", group, "views");
+        return Routing.below((request, path) -> {
+            if (path.get(0).equals("console")) {
+                return Routing.respond(() -> file(request, path));
+            } else if (path.equals(view)) {
+                return Routing.respond(() -> Routing.get(request, () -> views.view(group)));
+            } else if (path.equals(all)) {
+                return Routing.respond(() -> Routing.get(request, () -> views.views(group)));
+            }
+            return Directives.reject();
+        });
+    }
+
+    private CompletionStage<HttpResponse> file(HttpRequest request, List<String> path) {
+        return files.serve(request, path.subList(1, path.size()));
+    }
+}
