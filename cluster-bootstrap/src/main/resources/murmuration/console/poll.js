@@ -1,0 +1,49 @@
+// Reads the admin API repeatedly: one request at a time, and none while the tab is hidden.
+
+const TIMEOUT_MILLIS = 5000;
+
+/** Resolves with the JSON, or rejects with an Error whose `status` is the HTTP status, if there was a response. */
+export async function getJson(url, signal) {
+  const response = await fetch(url, {signal, cache: 'no-store', headers: {Accept: 'application/json'}});
+  if (response.ok) return response.json();
+  const body = await response.json().catch(() => null);
+  throw Object.assign(new Error(body?.error ?? ''), {status: response.status, code: body?.code});
+}
+
+/**
+ * Calls `load(signal)` and passes its outcome to `onData` or `onFailure`, then waits for `intervalMillis()`. Calls
+ * `draw` after each outcome, and every second while a response is awaited, so that ages keep growing.
+ */
+export function poll({load, onData, onFailure, draw, intervalMillis}) {
+  let timer;
+  let request = null;
+  let stopped = false;
+
+  async function run() {
+    clearTimeout(timer);
+    if (stopped || request || document.hidden) return;
+    request = new AbortController();
+    const timeout = setTimeout(() => request.abort(), TIMEOUT_MILLIS);
+    const ticks = setInterval(draw, 1000);
+    const report = await load(request.signal).then(data => () => onData(data), error => () => onFailure(error));
+    clearTimeout(timeout);
+    clearInterval(ticks);
+    request.abort(); // Ends the other requests of a load that failed.
+    request = null;
+    if (stopped) return;
+    timer = setTimeout(run, intervalMillis());
+    report();
+    draw();
+  }
+
+  document.addEventListener('visibilitychange', run);
+  run();
+  return {
+    stop() {
+      stopped = true;
+      clearTimeout(timer);
+      request?.abort();
+      document.removeEventListener('visibilitychange', run);
+    },
+  };
+}
