@@ -11,9 +11,9 @@ const DASHES = {solid: [], dashed: [7, 4], dotted: [2, 3]};
 
 export const THROUGHPUT = {
   series: [
-    {key: 'commits', label: 'Entries committed', line: 'solid'},
-    {key: 'completed', label: 'Commands completed', line: 'dashed'},
-    {key: 'failed', label: 'Commands failed', line: 'dotted'},
+    {key: 'commits', label: 'Commits', line: 'solid'},
+    {key: 'completed', label: 'Completed', line: 'dashed'},
+    {key: 'failed', label: 'Failed', line: 'dotted'},
   ],
   text: value => `${rate(value)}/s`,
   scale: {range: (plot, min, max) => [0, Math.max(max ?? 0, 4) * 1.1]},

@@ -29,9 +29,9 @@ export class Comparison {
         const differences = [];
         let conflictFrom = null;
         if (current.includes(node) && reference && node !== reference) {
-          conflictFrom = firstConflict(node.view, reference.view);
-          differences.push(...opinions(node.view, reference));
-          differences.push(conflictFrom ? conflict(conflictFrom, reference) : this.#lag(node, reference));
+          const conflict = firstConflict(node.view, reference);
+          conflictFrom = conflict?.index ?? null;
+          differences.push(...opinions(node.view, reference), conflict ?? this.#lag(node, reference));
         } else if (current.includes(node) && !reference && node.view.term < newestTerm) {
           differences.push({about: 'term', sentence: `It is in term ${node.view.term}, but ${newestTerm} has begun.`});
         }
@@ -90,14 +90,14 @@ function membership({members, learners}) {
 }
 
 /** The first index at which both logs hold an entry, in different terms (§5.3). */
-function firstConflict(view, theirs) {
+function firstConflict(view, {name, view: theirs}) {
   for (const run of view.terms) {
     const other = theirs.terms.find(each => each.term !== run.term && each.first <= run.last && run.first <= each.last);
-    if (other) return Math.max(run.first, other.first);
+    if (other) {
+      const index = Math.max(run.first, other.first);
+      const terms = `its entry is from term ${run.term}, and ${name}'s from term ${other.term}`;
+      return {about: 'log', index, sentence: `Its log conflicts at index ${number(index)}: ${terms}.`};
+    }
   }
   return null;
-}
-
-function conflict(index, reference) {
-  return {about: 'log', sentence: `From index ${number(index)}, its log conflicts with ${reference.name}'s.`};
 }

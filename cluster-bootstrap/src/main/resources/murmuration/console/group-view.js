@@ -49,10 +49,10 @@ export function mountGroupView(element, {base, group, nodeActions}) {
     render(element, h('div.group-view', null, headline(samples, compared), samples.loadedAt && [
       h('section', null,
         h('h2.unseen', null, 'What each node sees'),
-        h('div.nodes', {'data-count': compared.nodes.length}, compared.nodes.map(card))),
+        h('div.nodes', null, compared.nodes.map(card))),
       panel('Logs', 'Not to scale: short terms and tails are widened', logStrips(compared.nodes, stripPixels)),
       h('div.history', null,
-        panel('Throughput', 'Commands are those submitted through members', plot(charts[0])),
+        panel('Throughput', 'Log entries, and commands submitted on members', plot(charts[0])),
         panel('Command latency', 'Logarithmic scale', plot(charts[1])),
         panel('Elections and membership', 'Newest first, in local time', timeline.describe())),
     ]));

@@ -3,9 +3,9 @@
 
 const PREFIX_SHARE = 0.1;
 const RECENT_TERMS = 6;
-const RECENT_TERM_SHARE = 0.09;
+const RECENT_TERM_SHARE = 0.16;
 const OLD_TERMS_SHARE = 0.25;
-const TAIL_SHARE = 0.07;
+const TAIL_SHARE = 0.1;
 
 /** The last index before the entries whose terms a view lists. */
 export const prefixEnd = view => view.terms.length ? view.terms[0].first - 1 : view.last;

@@ -10,6 +10,8 @@ const TERM_COLORS = 6;
 const RUNS_MAX = 64;
 const PIXELS_PER_DIGIT = 8;
 
+export const termColor = term => `term-${term % TERM_COLORS}`;
+
 /** `pixels` is the approximate width of a strip, which decides how many indexes are labelled. */
 export function logStrips(nodes, pixels) {
   const shown = nodes.filter(node => node.view && participates(node.view));
@@ -55,7 +57,7 @@ function strip({name, view, conflictFrom}, position) {
       h('span', null, prefixName)),
     view.terms.map(run => h('div.run', {
       key: run.term,
-      class: `term-${run.term % TERM_COLORS} digits-${Math.min(4, String(run.term).length)}`,
+      class: `${termColor(run.term)} digits-${Math.min(4, String(run.term).length)}`,
       style: span(run.first - 1, run.last),
       title: describe(run),
     }, h('span', null, h('span.long', null, 'term '), run.term))),

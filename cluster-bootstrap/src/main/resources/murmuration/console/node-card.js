@@ -26,10 +26,10 @@ export function nodeCard(node, serves, actions) {
     h('h3', null, name),
     view && h('span.role', {class: view.role === 'leader' && !stale && 'leads'}, stale && 'was ', view.role),
     h('span.state', {class: tone}, icon(tone), state)),
-  stale && h('p.note', null, node.error, view && ' This is what it last reported.'),
+  view && participates(view) && facts(node),
+  stale && h('p.note', null, node.error, view && ` This is what it reported ${age(node.ageMillis)} ago.`),
   differences.length > 0 && h('ul.differences', {'aria-label': 'Differences'},
     differences.map(({about, sentence}) => h('li', {key: about}, sentence))),
-  view && participates(view) && facts(node),
   view?.findings.length > 0 && h('ul.findings', {'aria-label': 'Findings'}, view.findings.map(finding)),
   view?.why && !view.findings.length && h('p.note', null, view.why),
   serves && h('p.note.serves', null, 'Serves this page'),
@@ -50,8 +50,8 @@ function facts({view, differences}) {
   const fact = (about, label, ...value) => {
     const differs = differences.some(each => each.about === about);
     return h('div', {key: about, class: `fact-${about}`},
-      h('dt', null, label),
-      h('dd', null, differs ? h('mark', null, '≠ ', value) : value));
+      h('dt', {class: differs && 'differs'}, label, differs && ' differs'),
+      h('dd', null, differs ? h('mark', null, value) : value));
   };
   return h('dl.facts', null,
     fact('term', 'Term', number(view.term)),
@@ -74,5 +74,5 @@ function hearing({hears, quiescent}) {
   return h('ul.peers', null, expected.map(({node, heard, agoMillis}) => heard
     ? h('li', {key: node}, icon('ok'), node)
     : h('li.silent', {key: node}, icon('bad'),
-      `${node} ${agoMillis == null ? 'never heard' : `silent for ${age(agoMillis)}`}`)));
+      `${node} ${agoMillis == null ? 'never heard' : `silent ${age(agoMillis)}`}`)));
 }

@@ -25,8 +25,8 @@ export function explainFailure(error, node, loadedAt) {
   const shown = loadedAt ? `The last update was ${age(Date.now() - loadedAt)} ago. ` : '';
   if (error.status === 401) {
     return [`${who} asks for credentials (HTTP 401).`,
-      `${shown}With TLS, the console needs a client certificate from the cluster's CA in this browser, or a proxy that`
-      + ' adds the admin token. Reload the page once it has one.'];
+      `${shown}With TLS, the console needs the admin token or a client certificate from the cluster's CA. Reload the`
+      + ' page, and enter the token as the password, with any user name.'];
   }
   if (error.code === 'unknown_group') return [`${who} has no such group.`, shown + error.message];
   if (error.status) return [`${who} answers with HTTP ${error.status}.`, `${shown}${error.message} Retrying.`];

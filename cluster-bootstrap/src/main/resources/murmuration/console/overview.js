@@ -77,7 +77,7 @@ export class Overview {
     const state = {bad: ['is unhealthy', 'are unhealthy'], warn: ['needs attention', 'need attention'],
       ok: ['is healthy', 'are healthy']}[tone][n === 1 ? 0 : 1];
     return banner('verdict', tone, `${number(n)} of ${count(groups.length, 'group')} on ${node} ${state}.`,
-      `This is ${node}'s own view. Open a group to compare it with the other nodes'.`);
+      `This is ${node}'s own view. Open a group to see what each node knows.`);
   }
 
   #controls(groups) {
@@ -127,7 +127,7 @@ function table(groups) {
   return h('table.groups', {'aria-label': 'Groups, unhealthy first'},
     h('thead', null, h('tr', null,
       heading('Group', 'name'), heading('Health'), heading('Role here', 'minor'), heading('Leader', 'minor'),
-      heading('Term', 'minor numeric term-column'), heading('Commit', 'minor numeric commit-column'))),
+      heading('Term', 'minor numeric term-column'), heading('Commit', 'minor numeric'))),
     h('tbody', null, groups.map(row)));
 }
 

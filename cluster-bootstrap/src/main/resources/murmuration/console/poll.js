@@ -4,7 +4,9 @@ const TIMEOUT_MILLIS = 5000;
 
 /** Resolves with the JSON, or rejects with an Error whose `status` is the HTTP status, if there was a response. */
 export async function getJson(url, signal) {
-  const response = await fetch(url, {signal, cache: 'no-store', headers: {Accept: 'application/json'}});
+  // fetch refuses a URL that has inherited credentials from the page's. The browser sends them anyway.
+  const plain = Object.assign(new URL(url), {username: '', password: ''});
+  const response = await fetch(plain, {signal, cache: 'no-store', headers: {Accept: 'application/json'}});
   if (response.ok) return response.json();
   const body = await response.json().catch(() => null);
   throw Object.assign(new Error(body?.error ?? ''), {status: response.status, code: body?.code});

@@ -2,8 +2,8 @@
 
 import {byName} from './format.js';
 
-/** Longer than a poll that waits for a silent node. */
-const FRESH_MILLIS = 5000;
+/** A stalled replica's view may be 4 s old when it arrives, and the next poll may take 2 s more. */
+const FRESH_MILLIS = 7000;
 
 export class Samples {
   #nodes = [];

@@ -2,6 +2,7 @@
 
 import {h} from './dom.js';
 import {byName, list, moment} from './format.js';
+import {termColor} from './log-strips.js';
 
 const ITEMS_MAX = 200;
 /** A smaller difference between a node's clock and the browser's may be only the response's delay. */
@@ -12,50 +13,68 @@ export class Timeline {
   #items = [];
   /** By node, the events of its last view. */
   #seen = new Map();
+  /** By node, the item of the last configuration that it reported. */
+  #configurations = new Map();
   #nextId = 0;
 
   add(nodes) {
     const seen = new Map();
+    const news = [];
     for (const {name, view, at} of nodes.filter(node => node.view)) {
       const skew = Math.abs(at - view.nowMillis) > SKEW_MILLIS ? at - view.nowMillis : 0;
-      seen.set(name, new Set());
-      for (const event of view.events) {
-        const identity = JSON.stringify(event);
-        seen.get(name).add(identity);
-        if (!this.#seen.get(name)?.has(identity)) this.#merge(name, event, event.atMillis + skew);
-      }
+      seen.set(name, new Set(view.events.map(event => JSON.stringify(event))));
+      news.push(...view.events
+        // Its own report of the new leader follows at once.
+        .filter(event => !event.text.startsWith('Became leader'))
+        .filter(event => !this.#seen.get(name)?.has(JSON.stringify(event)))
+        .map(event => ({...event, node: name, at: event.atMillis + skew})));
     }
+    news.sort((a, b) => a.at - b.at).forEach(event => this.#merge(event));
     this.#seen = seen;
+    this.#configurations = new Map([...this.#configurations].filter(([name]) => seen.has(name)));
     this.#items = this.#items.sort((a, b) => b.at - a.at || b.id - a.id).slice(0, ITEMS_MAX);
   }
 
-  #merge(node, event, at) {
-    const elected = event.kind === 'leader' && event.leader != null;
-    // A term has one leader, however often a node learns of it. Other events can recur.
-    const subject = elected ? `${event.term} ${event.leader}` : `${event.kind} ${event.term} ${event.text}`;
-    const same = this.#items
-      .filter(item => item.subject === subject && (elected || !item.nodes.has(node)))
-      .sort((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at))[0];
-    if (same) {
-      same.nodes.add(node);
-      same.at = Math.min(same.at, at);
-    } else {
-      const text = elected ? `${event.leader} was elected leader.` : event.text;
-      this.#items.push({...event, id: this.#nextId++, subject, elected, text, at, nodes: new Set([node])});
+  #merge(event) {
+    let item = this.#itemOf(event);
+    if (!item) {
+      item = {...event, id: this.#nextId++, nodes: new Set()};
+      this.#items.push(item);
     }
+    item.nodes.add(event.node);
+    item.at = Math.min(item.at, event.at);
+    if (event.kind === 'members') this.#configurations.set(event.node, item);
+  }
+
+  #itemOf(event) {
+    const alike = this.#items.filter(item => item.text === event.text).sort((a, b) => a.at - b.at);
+    // A term has one leader, however late or often a node learns of it.
+    if (isElection(event)) return alike[0];
+    if (event.kind !== 'members') {
+      return alike.find(item => !item.nodes.has(event.node) && Math.abs(item.at - event.at) < SKEW_MILLIS);
+    }
+    // A configuration can return. Each node passes through them in order, starting in term 0 with the one it had.
+    const previous = event.term > 0 && this.#configurations.get(event.node);
+    if (previous) return alike.find(item => item.at >= previous.at);
+    return alike.findLast(item => item.at <= event.at) ?? alike[0];
   }
 
   describe() {
     if (!this.#items.length) return h('p.empty', null, 'No elections or membership changes have been seen.');
     return h('div.scroller', {tabindex: '0', role: 'group', 'aria-label': 'Events, newest first'},
-      h('ol.timeline', null, this.#items.map(item => h('li', {
-        key: item.id,
-        class: (item.elected || item.kind === 'members') && 'major',
-        'data-kind': item.kind,
-        'data-term': item.term,
-      },
-      h('time', {datetime: new Date(item.at).toISOString()}, moment(item.at)),
-      h('span.term', {class: `term-${item.term % 6}`}, `term ${item.term}`),
-      h('span.what', null, item.text, ' ', h('span.seen', null, `Seen by ${list([...item.nodes].sort(byName))}.`))))));
+      h('ol.timeline', null, this.#items.map(row)));
   }
+}
+
+const isElection = event => event.kind === 'leader' && event.leader != null;
+
+function row(item) {
+  const nodes = list([...item.nodes].sort(byName));
+  const ofGroup = isElection(item) || item.kind === 'members';
+  return h('li', {key: item.id, 'data-kind': item.kind, 'data-term': item.term},
+    h('time', {datetime: new Date(item.at).toISOString()}, moment(item.at)),
+    h('span.term', {class: item.term > 0 && termColor(item.term)}, item.term > 0 ? `term ${item.term}` : 'at start'),
+    h('span.what', null, ofGroup
+      ? [h('strong', null, item.text), ' ', h('span.seen', null, `Seen by ${nodes}.`)]
+      : `${nodes}: ${item.text}`));
 }

@@ -27,7 +27,7 @@ export class Traffic {
     const buckets = intervals.flatMap(each => each.buckets).sort((a, b) => a.after - b.after);
     this.points.push({
       at: now,
-      commits: this.#commitRate(current, reference),
+      commits: this.#commitRate(current, reference, nodes.length),
       completed: total('completed'),
       failed: total('failed'),
       p50: percentile(buckets, 0.5),
@@ -38,9 +38,13 @@ export class Traffic {
   }
 
   /** Only a new highest index counts: a node that restarts or catches up commits nothing new. */
-  #commitRate(current, reference) {
+  #commitRate(current, reference, nodeCount) {
     const before = this.#front;
-    if (!current.length || (reference && before && reference.view.groupId !== before.view.groupId)) {
+    // Without a leader in sight, nothing is committed only if no majority is out of sight.
+    const unknown = reference
+      ? before && before.view.groupId !== reference.view.groupId
+      : current.length <= nodeCount / 2;
+    if (unknown) {
       this.#front = null;
       return null;
     }

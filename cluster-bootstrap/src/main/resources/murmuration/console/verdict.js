@@ -13,12 +13,12 @@ export function verdict({nodes, reference}) {
   if (!reference) {
     const standing = current.filter(node => node.view.role.endsWith('candidate'));
     const clauses = [clause(standing, 'is asking for votes', 'are asking for votes'), ...problems].filter(Boolean);
-    return {tone: 'bad', sentence: `No node knows a leader${clauses.length ? `: ${clauses.join('; ')}` : ''}.`};
+    const nobody = current.length < nodes.length ? 'No node that answers' : 'No node';
+    return {tone: 'bad', sentence: `${nobody} knows a leader${clauses.length ? `: ${clauses.join('; ')}` : ''}.`};
   }
 
   const {leader, term, members} = reference.view;
-  const backers = current.filter(({name, view}) =>
-    members.includes(name) && view.leader === leader && view.term === term);
+  const backers = nodes.filter(node => members.includes(node.name) && backs(node, reference));
   const leads = `${leader} leads in term ${term}`;
   if (backers.length <= members.length / 2) {
     const share = `${backers.length} of ${members.length} voters`;
@@ -37,6 +37,13 @@ export function verdict({nodes, reference}) {
   const kinds = new Set(reporting.flatMap(node => node.view.findings.map(each => words(each.kind).toLowerCase())));
   const reported = `${clause(reporting, 'reports', 'report')}: ${[...kinds].join(', ')}`;
   return {tone: 'warn', sentence: `${agreed}, but ${reported}.`};
+}
+
+/** A node that does not answer the console, perhaps because it runs an older release, may still answer the leader. */
+function backs({name, view, stale}, reference) {
+  if (!stale) return view.leader === reference.view.leader && view.term === reference.view.term;
+  const {role, hears, quiescent} = reference.view;
+  return role === 'leader' && (quiescent || hears.some(peer => peer.node === name && peer.heard));
 }
 
 function describeProblems(nodes) {
