@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs child JVMs with this JVM's class path, each with its own directory inside one temporary directory. No child
@@ -43,6 +44,8 @@ public final class JvmCluster implements AutoCloseable {
     private final Thread hook = new Thread(this::endWithThisProcess, "end-children");
     private final Map<String, JvmNode> nodes = new LinkedHashMap<>();
     private List<String> options = SMALL;
+    private @Nullable JvmNetwork network;
+    private boolean started;
     private boolean kept;
     private boolean closed;
 
@@ -116,7 +119,31 @@ public final class JvmCluster implements AutoCloseable {
         if (name.equals("log") || nodes.putIfAbsent(name, node) != null) {
             throw new IllegalArgumentException("The cluster already has a node \"" + name + "\"; choose another name.");
         }
+        if (network != null) {
+            network.add(name);
+        }
         return node;
+    }
+
+    /**
+     * Returns the network between the nodes, to partition or delay it. The first call must precede the first start of a
+     * node. The nodes of a cluster that never calls this connect to each other directly.
+     *
+     * @return the same network on each call
+     * @throws IllegalStateException if the first call comes after a node was started, or the cluster is closed
+     * @since 0.1.0
+     */
+    public synchronized JvmNetwork network() {
+        if (network == null) {
+            if (started || closed) {
+                throw new IllegalStateException((closed ? "The cluster is closed" : "A node has already been started")
+                        + ", so the network cannot be set up. Call network() before the first node starts.");
+            }
+            // Among the logs, because any other name may be a node's.
+            network = JvmNetwork.in(log("network"));
+            nodes.keySet().forEach(network::add);
+        }
+        return network;
     }
 
     /**
@@ -186,13 +213,17 @@ public final class JvmCluster implements AutoCloseable {
     }
 
     /** Called under the starting node's lock, so that {@link #endAll} waits for the start and finds the process. */
-    synchronized List<String> java() {
+    synchronized List<String> java(String node) {
         if (closed) {
             throw new IllegalStateException("The cluster is closed and cannot start a child; create another cluster.");
         }
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
+        if (network != null) {
+            command.addAll(network.jvmOptions(node));
+        }
+        started = true;
         return command;
     }
 
@@ -232,6 +263,11 @@ public final class JvmCluster implements AutoCloseable {
         for (JvmNode node : all) {
             if (node.isRunning()) {
                 node.awaitExit(Duration.ofSeconds(30));
+            }
+        }
+        synchronized (this) {
+            if (network != null) {
+                network.close();
             }
         }
     }

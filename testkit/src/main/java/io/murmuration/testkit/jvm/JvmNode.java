@@ -103,7 +103,7 @@ public final class JvmNode {
                 ? SharedClasses.OF_CHILDREN.options()
                 : List.of("-cp", Objects.requireNonNullElse(classPath, System.getProperty("java.class.path")));
         List<String> command = new ArrayList<>(launcher);
-        command.addAll(cluster.java());
+        command.addAll(cluster.java(name));
         command.addAll(options);
         command.addAll(classes);
         command.add(main.getName());
