@@ -39,6 +39,11 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
+        <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-chaos</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>
         <version>${scala.version}</version>

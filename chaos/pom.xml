@@ -14,10 +14,6 @@
   <artifactId>murmuration-chaos</artifactId>
   <name>Murmuration: chaos testing</name>
 
-  <properties>
-    <unpublished>true</unpublished>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.murmuration</groupId>
@@ -25,23 +21,26 @@
     </dependency>
     <dependency>
       <groupId>io.murmuration</groupId>
-      <artifactId>murmuration-persistence</artifactId>
+      <artifactId>murmuration-testkit</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <version>${uplot.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>org.pcollections</groupId>
-      <artifactId>pcollections</artifactId>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <!-- Only for the command line; library users do not need it. -->
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.murmuration</groupId>
-      <artifactId>murmuration-testkit</artifactId>
+      <scope>runtime</scope>
+      <!-- Only for the command line; library users have their own SLF4J backend. -->
+      <optional>true</optional>
     </dependency>
   </dependencies>
 

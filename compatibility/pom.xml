@@ -39,6 +39,13 @@
     </dependency>
     <dependency>
       <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-chaos</artifactId>
+      <!-- So that it is deployed before these tests run. -->
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
       <artifactId>murmuration-bom</artifactId>
       <!-- So that it is deployed before these tests run. -->
       <version>${project.version}</version>

@@ -1,0 +1,38 @@
+package io.murmuration.chaos;
+
+import java.util.Locale;
+
+/**
+ * The kinds of faults in a chaos run.
+ *
+ * @since 0.1.0
+ */
+public enum ChaosFault {
+    /** Kills a minority with SIGKILL, and restarts it. */
+    KILL,
+    /** Freezes a node with SIGSTOP. */
+    PAUSE,
+    /** Separates a minority from the other nodes. */
+    PARTITION,
+    /** Blocks everything that a node sends, or everything that it receives. */
+    ONE_WAY,
+    /** Delays all traffic. */
+    DELAY,
+    /** Silences the leader while late replies still reach it, so that it leads beside its successor. */
+    DEPOSE,
+    /** Blocks the replies to a node, so that it retries applied commands across another's snapshot and restart. */
+    LOST_REPLY,
+    /** Kills all nodes at once, and restarts them. */
+    RESTART,
+    /** Removes a voter, and adds it again. */
+    MEMBERSHIP,
+    /** Deletes a node's data directory, and replaces the member. */
+    WIPE,
+    /** Requests a snapshot on every node. Selecting it also makes all nodes compact their logs every few seconds. */
+    SNAPSHOT;
+
+    /** The name on the command line and in reports. */
+    String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,142 @@
+package io.murmuration.chaos;
+
+import io.murmuration.machine.Command;
+import io.murmuration.testkit.history.Operation.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends commands and reads to all running nodes at a fixed rate, and records the history. It does not wait for answers,
+ * so a node that is paused or cut off keeps getting new calls. Thread-safe.
+ */
+final class Clients {
+    /** Most commands outlast a fault, so that their nodes retry them across elections and restarts. */
+    static final Duration LONG = Duration.ofSeconds(60);
+    /** The other commands and the reads time out during a fault. */
+    private static final Duration SHORT = Duration.ofSeconds(2);
+    /** The limit for each node, separately for commands and reads. Calls beyond it are not made. */
+    private static final int IN_FLIGHT_MAX = 256;
+
+    private final Nodes nodes;
+    private final ChaosWorkload workload;
+    private final Values values;
+    private final LongSupplier clock;
+    private final SplittableRandom random;
+    private final ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor();
+    /** Bounded by the run's duration and rate, which {@link Settings} compares with the heap. */
+    private final List<Call> calls = new ArrayList<>();
+
+    private final Map<String, Integer> inFlight = new HashMap<>();
+    private long answered;
+    private String lastFailure = "none";
+    private @Nullable RuntimeException problem;
+
+    Clients(Nodes nodes, ChaosWorkload workload, Values values, long seed, LongSupplier clock) {
+        this.nodes = nodes;
+        this.workload = workload;
+        this.values = values;
+        this.clock = clock;
+        this.random = new SplittableRandom(seed);
+    }
+
+    void start(int rate) {
+        var unused = pacer.scheduleAtFixedRate(this::next, 0, 1_000_000_000L / rate, TimeUnit.NANOSECONDS);
+    }
+
+    /** Sends no more calls by itself. */
+    void stop() {
+        pacer.shutdown();
+    }
+
+    private synchronized void next() {
+        List<String> serving = nodes.serving();
+        if (serving.isEmpty() || pacer.isShutdown()) {
+            return;
+        }
+        String node = serving.get(random.nextInt(serving.size()));
+        boolean reads = random.nextBoolean();
+        try {
+            if (inFlight.getOrDefault(lane(node, reads), 0) < IN_FLIGHT_MAX) {
+                var unused = reads ? read(node, SHORT) : command(node, random.nextInt(4) == 0 ? SHORT : LONG);
+            }
+        } catch (RuntimeException | Error failure) {
+            problem = new IllegalStateException("The workload failed: " + failure, failure);
+            stop();
+        }
+    }
+
+    /** Sends the workload's next command. The future tells whether it was answered. */
+    synchronized CompletableFuture<Boolean> command(String node, Duration timeout) {
+        Command<?> command = workload.next(random, nodes.names().indexOf(node));
+        return send(node, values.digest(command), Values.shown(command), timeout, values.encode(command));
+    }
+
+    synchronized CompletableFuture<Boolean> read(String node, Duration timeout) {
+        return send(node, "", "", timeout, "");
+    }
+
+    /** A call is in the history, with an unknown outcome, before it is sent. */
+    private CompletableFuture<Boolean> send(String node, String identity, String input, Duration timeout, String word) {
+        long now = clock.getAsLong();
+        Call call = new Call(node, identity, input, now, now, Status.UNKNOWN, 0, "", "");
+        int position = calls.size();
+        calls.add(call);
+        inFlight.merge(lane(node, call.isRead()), 1, Integer::sum);
+        return nodes.ask(node, call.isRead() ? "read" : "ask", timeout, word)
+                .exceptionally(ended -> "unknown " + ended)
+                .thenApply(answer -> completed(position, answer, clock.getAsLong()));
+    }
+
+    private synchronized boolean completed(int position, String answer, long nanos) {
+        Call call = calls.get(position).completed(answer, nanos);
+        calls.set(position, call);
+        inFlight.merge(lane(call.node(), call.isRead()), -1, Integer::sum);
+        if (call.isAnswered()) {
+            answered++;
+        } else {
+            lastFailure = answer.substring(answer.indexOf(' ') + 1);
+        }
+        if (answer.startsWith("!") && problem == null) {
+            problem = new Violation("A call on " + call.node() + " failed with neither NotAppliedException nor"
+                    + " OutcomeUnknownException: " + answer.substring(1));
+        }
+        return call.isAnswered();
+    }
+
+    private static String lane(String node, boolean reads) {
+        return reads ? node + " reads" : node;
+    }
+
+    /** Throws if the workload has failed, or a call has ended in a way that the API does not allow. */
+    synchronized void requireSound() {
+        if (problem != null) {
+            throw problem;
+        }
+    }
+
+    synchronized int inFlight() {
+        return inFlight.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    synchronized long answered() {
+        return answered;
+    }
+
+    synchronized String lastFailure() {
+        return lastFailure;
+    }
+
+    synchronized List<Call> history() {
+        return List.copyOf(calls);
+    }
+}

@@ -1,0 +1,107 @@
+package io.murmuration.chaos;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Requires a healed group to work again: all nodes vote, follow one leader, and answer a command and a read. */
+final class Recovery {
+    /** The log messages and status texts of a replica that has found itself to be wrong. */
+    static final List<String> ALARMS =
+            List.of("has diverged from the majority", "No outcome hash has a majority", "InvariantViolation");
+
+    private static final Duration PROBE = Duration.ofSeconds(5);
+
+    private final Nodes nodes;
+    private final Clients clients;
+    private String obstacle = "";
+    private String leadership = "";
+
+    Recovery(Nodes nodes, Clients clients) {
+        this.nodes = nodes;
+        this.clients = clients;
+    }
+
+    /** Waits until the group works, and returns its leader and term as a phrase. */
+    String await() {
+        if (!nodes.await(Nodes.PATIENCE, this::works)) {
+            throw new Violation("The group did not recover within " + Nodes.PATIENCE.toSeconds()
+                    + " s without a fault: " + obstacle + explanations());
+        }
+        return leadership;
+    }
+
+    private boolean works() {
+        return isSettled()
+                && answers("command", node -> clients.command(node, PROBE))
+                && answers("read", node -> clients.read(node, PROBE));
+    }
+
+    private boolean isSettled() {
+        clients.requireSound();
+        Map<String, NodeStatus> statuses = nodes.statuses(nodes.names());
+        statuses.forEach((node, status) -> {
+            if (ALARMS.stream().anyMatch(status.why()::contains)) {
+                throw new Violation("The replica on " + node + " has stopped: " + status.why());
+            }
+        });
+        NodeStatus leader =
+                statuses.values().stream().filter(NodeStatus::leads).findFirst().orElse(null);
+        for (String node : nodes.names()) {
+            NodeStatus status = statuses.get(node);
+            if (leader == null
+                    || status == null
+                    || status.term() != leader.term()
+                    || !status.leader().equals(leader.leader())
+                    || status.voters() != nodes.names().size()) {
+                obstacle = "the nodes do not all vote and follow one leader. " + statuses;
+                return false;
+            }
+            leadership = leader.leader() + " leads in term " + leader.term();
+        }
+        return true;
+    }
+
+    private boolean answers(String what, Function<String, CompletableFuture<Boolean>> probe) {
+        Map<String, CompletableFuture<Boolean>> probes = new LinkedHashMap<>();
+        for (String node : nodes.names()) {
+            probes.put(
+                    node, probe.apply(node).copy().completeOnTimeout(false, 2 * PROBE.toSeconds(), TimeUnit.SECONDS));
+        }
+        List<String> silent = probes.entrySet().stream()
+                .filter(each -> !each.getValue().join())
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!silent.isEmpty()) {
+            obstacle = "a " + what + " got no answer on " + silent + ". The last failure was " + clients.lastFailure();
+        }
+        return silent.isEmpty();
+    }
+
+    /** What each node finds wrong, on a line each. */
+    String explanations() {
+        return nodes.serving().stream()
+                .map(node -> "\n" + node + ": "
+                        + nodes.answer(node, "explain", PROBE, "").orElse("no answer"))
+                .collect(Collectors.joining());
+    }
+
+    /** Requires that all members have the same state, and returns the index at which they were compared. */
+    String verify() {
+        String node = nodes.names().get(0);
+        boolean decided = nodes.await(Nodes.PATIENCE, () -> {
+            obstacle = nodes.answer(node, "verify", Duration.ofSeconds(20), "").orElse("incomplete no answer");
+            return !obstacle.startsWith("incomplete");
+        });
+        String detail = obstacle.substring(obstacle.indexOf(' ') + 1);
+        if (!obstacle.startsWith("equal")) {
+            throw new Violation((decided ? "The members' states differ: " : "A member has no state hash: ") + detail);
+        }
+        return detail;
+    }
+}

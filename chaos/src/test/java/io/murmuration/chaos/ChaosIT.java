@@ -1,0 +1,33 @@
+package io.murmuration.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The short run of CI. The report and the logs stay in {@code target/chaos}. */
+@Tag("extended")
+final class ChaosIT {
+    /** It ends after one round instead of a time, so that a slow machine meets every fault too. */
+    @Test
+    void threeNodesWithTlsSurviveEveryFault() throws IOException {
+        int kinds = ChaosFault.values().length;
+        Settings settings = Chaos.of(Counters.class)
+                .tls(true)
+                .rate(50)
+                .seed(1)
+                .lasting(Duration.ofMinutes(8))
+                .settings();
+
+        ChaosResult result = new Run(settings, null, System.out::println).perform(kinds);
+
+        result.requirePassed();
+        assertThat(result.explanation()).contains(kinds + " of " + kinds + " faults were applied", "verify found");
+        assertThat(Files.readString(result.report())).contains("<h1>Chaos run: passed</h1>");
+        assertThat(result.report().resolveSibling("logs/n1.1.log")).content().contains("Loaded the TLS certificate");
+        assertThat(ProcessHandle.current().children()).isEmpty();
+    }
+}
