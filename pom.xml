@@ -335,6 +335,11 @@
         <artifactId>murmuration-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-chaos</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

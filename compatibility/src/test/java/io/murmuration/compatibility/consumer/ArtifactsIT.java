@@ -108,7 +108,8 @@ final class ArtifactsIT {
         "framework, io/murmuration/Replica",
         "persistence, io/murmuration/persistence/MurmurationStorage",
         "cluster-bootstrap, io/murmuration/bootstrap/MurmurationNode",
-        "testkit, io/murmuration/testkit/StateMachineTestKit"
+        "testkit, io/murmuration/testkit/StateMachineTestKit",
+        "chaos, io/murmuration/chaos/Chaos"
     })
     void comesWithSourcesAndJavadoc(String module, String type) throws IOException {
         try (ZipFile sources = new ZipFile(deployed(module, "-sources.jar").toFile());
@@ -122,7 +123,8 @@ final class ArtifactsIT {
     void deploysOnlyTheLibraries() {
         assertThat(Project.STAGING.resolve("io/murmuration").toFile().list())
                 .extracting(name -> name.replace("murmuration-", ""))
-                .containsExactlyInAnyOrder("parent", "bom", "framework", "persistence", "cluster-bootstrap", "testkit");
+                .containsExactlyInAnyOrder(
+                        "parent", "bom", "framework", "persistence", "cluster-bootstrap", "testkit", "chaos");
     }
 
     private String run(Class<?> program, List<Path> jars, int exitCode) throws Exception {
