@@ -14,27 +14,31 @@ import org.apache.pekko.event.MarkerLoggingAdapter;
 import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrapSettings;
 import org.apache.pekko.management.cluster.bootstrap.JoinDecision;
 import org.apache.pekko.management.cluster.bootstrap.JoinOtherSeedNodes;
+import org.apache.pekko.management.cluster.bootstrap.JoinSelf$;
 import org.apache.pekko.management.cluster.bootstrap.KeepProbing$;
 import org.apache.pekko.management.cluster.bootstrap.LowestAddressJoinDecider;
 import org.apache.pekko.management.cluster.bootstrap.SeedNodesInformation;
 import org.apache.pekko.management.cluster.bootstrap.SeedNodesObservation;
 import scala.Option;
 import scala.concurrent.Future;
+import scala.jdk.javaapi.FutureConverters;
 
 /**
- * Pekko's default join decider with two changes.
+ * Pekko's default join decider with three changes.
  *
  * <ul>
  *   <li>It keeps probing until the node has been admitted. Cluster Bootstrap otherwise ends with the first seed nodes
  *       that it sees, and the node stays outside for good if those stop before they admit it.
  *   <li>It compares contact points by the Artery address that they report. A node therefore recognizes itself under any
  *       host name, and behind a port mapping.
+ *   <li>If it need not wait for all contact points, it forms a cluster only with the votes of the required number.
  * </ul>
  *
  * @since 0.1.0
  */
 public final class RetryingJoinDecider extends LowestAddressJoinDecider {
     private final ActorSystem system;
+    private final ClusterBootstrapSettings settings;
     private final MarkerLoggingAdapter pekkoLog;
     /** The seed nodes that Pekko Cluster is trying. Only Cluster Bootstrap's coordinator actor calls this class. */
     private Set<Address> trying = Set.of();
@@ -48,7 +52,9 @@ public final class RetryingJoinDecider extends LowestAddressJoinDecider {
     public RetryingJoinDecider(ActorSystem system, ClusterBootstrapSettings settings) {
         super(system, settings);
         this.system = system;
+        this.settings = settings;
         this.pekkoLog = Logging.withMarker(system, LowestAddressJoinDecider.class.getName(), LogSource.fromString());
+        FormationVoter.start(system);
     }
 
     /** Keeps Pekko's progress messages, one each second, under Pekko's logger name. */
@@ -65,7 +71,7 @@ public final class RetryingJoinDecider extends LowestAddressJoinDecider {
             return new JoinOtherSeedNodes(Set.of(cluster.selfAddress())).asCompletedFuture();
         }
         if (!info.hasSeedNodes()) {
-            return super.decide(info);
+            return super.decide(info).flatMap(decision -> confirm(decision, info), system.dispatcher());
         }
         Set<Address> seeds = new HashSet<>(info.getAllSeedNodes());
         seeds.remove(cluster.selfAddress()); // This node's previous process.
@@ -74,6 +80,19 @@ public final class RetryingJoinDecider extends LowestAddressJoinDecider {
             cluster.joinSeedNodes(List.copyOf(seeds));
         }
         return KeepProbing$.MODULE$.asCompletedFuture();
+    }
+
+    private Future<JoinDecision> confirm(JoinDecision decision, SeedNodesInformation info) {
+        if (!(decision instanceof JoinSelf$) || isConfirmedCommunicationWithAllContactPointsRequired(info)) {
+            return decision.asCompletedFuture();
+        }
+        List<Address> voters = info.getSeedNodesObservations().stream()
+                .map(SeedNodesObservation::sourceAddress)
+                .distinct()
+                .toList();
+        int required = settings.getContactPointDiscoveryRequiredContactPointsNr();
+        return FutureConverters.asScala(FormationVoter.countVotes(system, voters)
+                .thenApply(votes -> votes >= required ? decision : KeepProbing$.MODULE$));
     }
 
     /** Returns the lowest contact point only if it is this node, and without a port, so that it matches. */

@@ -1,0 +1,70 @@
+package io.murmuration.bootstrap;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.pattern.Patterns;
+
+/**
+ * Votes on which node may form a new Pekko cluster. Probes alone cannot decide that: a node that starts late and the
+ * lowest of the others may each find that nobody has formed one yet.
+ *
+ * <p>A request is the candidate's address and the answer a Boolean, so neither needs a serializer of its own.
+ */
+final class FormationVoter extends AbstractActor {
+    private static final String NAME = "murmuration-formation";
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    /** Long enough for the winner to form the cluster, and for the next probes to show it. */
+    private static final Duration VOTE_LIFETIME = Duration.ofSeconds(10);
+
+    private String candidate = "";
+    private long votedAt;
+
+    private FormationVoter() {}
+
+    static void start(ActorSystem system) {
+        var unused = ((ExtendedActorSystem) system)
+                .systemActorOf(Props.create(FormationVoter.class, FormationVoter::new), NAME);
+    }
+
+    /**
+     * Asks nodes, including this one, to vote for this node, and counts those that do not object. Silence is consent,
+     * because a contact point with static addresses has no voter.
+     */
+    static CompletionStage<Integer> countVotes(ActorSystem system, Collection<Address> voters) {
+        String self = Cluster.get(system).selfAddress().toString();
+        CompletionStage<Integer> votes = CompletableFuture.completedFuture(0);
+        for (Address voter : voters) {
+            votes = votes.thenCombine(
+                    Patterns.ask(system.actorSelection(voter + "/system/" + NAME), self, TIMEOUT)
+                            .handle((answer, silence) -> Boolean.FALSE.equals(answer) ? 0 : 1),
+                    Integer::sum);
+        }
+        return votes;
+    }
+
+    @Override
+    public Receive createReceive() {
+        return receiveBuilder()
+                .match(String.class, address -> getSender().tell(vote(address), getSelf()))
+                .build();
+    }
+
+    private boolean vote(String address) {
+        long now = System.nanoTime();
+        boolean free = candidate.isEmpty() || candidate.equals(address) || now - votedAt > VOTE_LIFETIME.toNanos();
+        if (!free || Cluster.get(getContext().getSystem()).state().members().nonEmpty()) {
+            return false;
+        }
+        candidate = address;
+        votedAt = now;
+        return true;
+    }
+}
