@@ -4,19 +4,22 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Forwards TCP connections from one loopback port to another, as a container's port mapping does. */
-final class PortForwarder implements AutoCloseable {
+public final class PortForwarder implements AutoCloseable {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger connections = new AtomicInteger();
+    private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
     private final ServerSocket server;
 
-    PortForwarder(int from, int to) throws IOException {
+    public PortForwarder(int from, int to) throws IOException {
         server = new ServerSocket(from, 0, LOOPBACK);
         threads.execute(() -> {
             while (!server.isClosed()) {
@@ -38,6 +41,7 @@ final class PortForwarder implements AutoCloseable {
         try {
             Socket target = new Socket(LOOPBACK, to);
             connections.incrementAndGet();
+            clients.add(client);
             threads.execute(() -> copy(client, target));
             threads.execute(() -> copy(target, client));
         } catch (IOException refused) {
@@ -52,6 +56,14 @@ final class PortForwarder implements AutoCloseable {
             from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException closed) {
             // Either end closes both.
+        }
+    }
+
+    /** Refuses new connections and closes the open ones. */
+    public void cut() throws IOException {
+        server.close();
+        for (Socket client : clients) {
+            client.close();
         }
     }
 

@@ -21,10 +21,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
@@ -102,11 +104,12 @@ public final class ManagementAccessTest {
         root.addAppender(log);
         try (MurmurationNode node = start(List.of(), WITH_TOKEN)) {
             assertRefused(get(plain, "/write", "Bearer " + TOKEN + " # comment"), 401, "admin token");
+            assertRefused(get(plain, "/write", basic(TOKEN) + " # comment"), 401, "admin token");
             // Pekko logs asynchronously but in order, so wait for a later malformed header.
             plain.send(request("/alive").header("Accept", "marker").build(), HttpResponse.BodyHandlers.discarding());
 
             await().until(() -> log.list.toString().contains("marker"));
-            assertThat(log.list.toString()).doesNotContain(TOKEN);
+            assertThat(log.list.toString()).doesNotContain(TOKEN, basic(TOKEN));
         } finally {
             root.detachAppender(log);
         }
@@ -143,6 +146,44 @@ public final class ManagementAccessTest {
                 assertRefused(get(anonymous, path), 401, "client certificate");
             }
         }
+    }
+
+    @Test
+    @SuppressWarnings("try") // The node is used through its port.
+    void withTlsABrowserMaySendTheTokenAsAPasswordForTheConsoleOnly() throws Exception {
+        scheme = "https";
+        Identity own = authority.issue(directory, "n1");
+        try (MurmurationNode node = start(own.options(), WITH_TOKEN, "-Dpekko.management.http.base-path=ops")) {
+            HttpClient browser = client(SslContexts.fromPem(own.ca()));
+            String base = "/ops/murmuration/";
+
+            for (String path : List.of("console/uplot/uPlot.min.css", "groups", "explain")) {
+                assertThat(get(browser, base + path, basic(TOKEN)).statusCode())
+                        .as(path)
+                        .isEqualTo(200);
+                assertThat(get(browser, base + path, "Bearer " + TOKEN).statusCode())
+                        .isEqualTo(200);
+                assertRefused(get(browser, base + path, basic("wrong")), 401, "is wrong");
+                assertRefused(get(browser, base + path, "Basic ~~~"), 401, "admin token");
+            }
+            for (String path : List.of("console", "console/", "groups/bank/views")) {
+                assertThat(get(browser, base + path).headers().allValues("WWW-Authenticate"))
+                        .contains("Basic realm=\"murmuration\"");
+            }
+            for (String path : List.of("operations/1", "backups/1", "console/../../write", "groupsx")) {
+                assertRefused(get(browser, base + path, basic(TOKEN)), 401, "needs a client certificate");
+            }
+            HttpRequest post = request(base + "groups/bank/snapshot")
+                    .header("Authorization", basic(TOKEN))
+                    .header("Content-Type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.noBody())
+                    .build();
+            assertRefused(browser.send(post, HttpResponse.BodyHandlers.ofString()), 401, "needs a client certificate");
+        }
+    }
+
+    private static String basic(String password) {
+        return "Basic " + Base64.getEncoder().encodeToString(("anybody:" + password).getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
