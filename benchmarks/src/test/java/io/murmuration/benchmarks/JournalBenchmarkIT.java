@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the journal benchmark runs and reports its results. Performance is not asserted. */
-@Tag("extended")
+@Tag("slow")
 final class JournalBenchmarkIT {
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Drives three counter node processes through the protocol that is used to compare several systems. */
-@Tag("extended")
+@Tag("slow")
 final class PeerNodeIT {
     private static final Duration START = Duration.ofMinutes(2);
 

@@ -18,7 +18,7 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Checks that each microbenchmark runs, without warm-up or a forked JVM. */
-@Tag("extended")
+@Tag("slow")
 final class RulesIT {
     @Test
     void eachStepRuns(@TempDir Path folder) throws Exception {

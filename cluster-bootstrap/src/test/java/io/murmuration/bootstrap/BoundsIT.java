@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Memory stays bounded while one of three nodes hangs and the others write as fast as they can. */
-@Tag("extended")
+@Tag("slow")
 final class BoundsIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(30);
@@ -44,7 +44,6 @@ final class BoundsIT {
     }
 
     @Test
-    @Tag("slow")
     void memoryIsBoundedWhileAFollowerHangsForMinutes() throws Exception {
         withAFollowerThatHangsFor(Duration.ofMinutes(3));
     }

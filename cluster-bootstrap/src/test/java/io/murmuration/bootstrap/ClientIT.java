@@ -105,6 +105,7 @@ final class ClientIT {
     }
 
     @Test
+    @Tag("slow")
     void saysWhatItKnowsWhenNobodyAnswersAndGoesOnWhenTheyDo() throws Exception {
         cluster.run(() -> {
             nodes.start();

@@ -97,6 +97,7 @@ final class DiscoveryIT {
     }
 
     @Test
+    @Tag("slow")
     void contactPointsWithTlsFindAMajorityAfterAFullRestartAtNewAddresses() throws Exception {
         List<Integer> ports = FreePorts.take(10);
         TestAuthority authority = new TestAuthority("tally");

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A replica that diverges from the other two stops itself and recovers with their state. */
-@Tag("extended")
+@Tag("slow")
 final class DivergenceIT {
     private static final Duration LONG = TallyNodes.LONG;
     /** Replicas compare every 4,096 entries. */

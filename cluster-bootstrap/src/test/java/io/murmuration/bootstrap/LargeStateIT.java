@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Snapshots, downloads, installs and recovers a large state under write load, at the default election timeout of 500
  * ms. No election may start and no command may fail. Prints the duration of each step.
  */
-@Tag("extended")
+@Tag("slow")
 final class LargeStateIT {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final int BLOCK_BYTES = 64 << 10;
@@ -35,7 +35,6 @@ final class LargeStateIT {
     }
 
     @Test
-    @Tag("slow")
     void fiveHundredMebibytesTravelWithoutAChangeOfTerm() throws Exception {
         travels(500, "-Xmx3g", "-XX:TieredStopAtLevel=4");
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /**
  * One of three nodes loses its disk under load. The group continues, and the node reports why it waits and never votes.
  */
-@Tag("extended")
+@Tag("slow")
 final class LostDiskIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final int SOME = 200;

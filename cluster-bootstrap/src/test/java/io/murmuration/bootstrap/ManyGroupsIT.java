@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Two hundred groups on three nodes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("extended")
+@Tag("slow")
 final class ManyGroupsIT {
     private static final int GROUPS = 200;
     private static final Duration IDLE = Duration.ofSeconds(5);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The metrics of several nodes in one JVM, and of a node with many groups. */
-@Tag("extended")
+@Tag("slow")
 final class MetricsClusterIT {
     private static final String MEMBERS = "n1,n2,n3";
 

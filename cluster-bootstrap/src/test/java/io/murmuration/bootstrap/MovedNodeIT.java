@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * A node restarts at another address with the same name and data directory. The others find it through Pekko Cluster,
  * without an admin request.
  */
-@Tag("extended")
+@Tag("slow")
 final class MovedNodeIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final int SOME = 100;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A restarted node rejoins, even in an idle group, and stays connected after Artery renews its compression tables. */
-@Tag("extended")
+@Tag("slow")
 final class ReturningNodeIT {
     private static final Duration LONG = TallyNodes.LONG;
     /** How often Artery renews its compression table of recipients. The default is one minute. */

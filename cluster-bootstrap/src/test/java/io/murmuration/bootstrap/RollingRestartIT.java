@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * Restarts each of five nodes in turn with SIGTERM, and checks that clients see no failure. Three of the nodes and the
  * client enable links, and two use Artery alone.
  */
-@Tag("extended")
+@Tag("slow")
 final class RollingRestartIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final int NODES = 5;

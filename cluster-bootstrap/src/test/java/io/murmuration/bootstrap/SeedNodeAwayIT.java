@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first seed node stays down for longer than every timeout of Artery and Pekko Cluster. */
-@Tag("extended")
+@Tag("slow")
 final class SeedNodeAwayIT {
     private static final Duration LONG = TallyNodes.LONG;
 
@@ -39,7 +39,6 @@ final class SeedNodeAwayIT {
 
     /** With the default timeouts: 5 s, 20 s and 3 s. */
     @Test
-    @Tag("slow")
     void keepsServingWhileTheFirstSeedNodeIsAwayForLong() throws Exception {
         keepsServing(new TallyNodes(cluster), Duration.ofSeconds(32));
     }

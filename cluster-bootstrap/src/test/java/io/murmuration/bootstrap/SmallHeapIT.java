@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifying a snapshot does not exhaust the heap, although a second copy of the state would. */
-@Tag("extended")
+@Tag("slow")
 final class SmallHeapIT {
 
     /** With assignable fields, its decoded copy cannot share anything with it. */

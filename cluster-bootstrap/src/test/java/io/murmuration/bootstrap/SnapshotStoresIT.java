@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reseed, compaction and restart on the embedded snapshot store and on Pekko's. JdbcJournalIT runs the same check. */
-@Tag("extended")
+@Tag("slow")
 final class SnapshotStoresIT {
 
     @Test

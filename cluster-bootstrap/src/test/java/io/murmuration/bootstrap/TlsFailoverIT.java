@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("extended")
+@Tag("slow")
 final class TlsFailoverIT {
     @Test
     void followersNoticeAKilledLeaderWithoutTheElectionTimeout(@TempDir Path directory) throws Exception {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code Replica.verify} on three JVMs under load. */
-@Tag("extended")
+@Tag("slow")
 final class VerifyIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final List<String> GROUPS = List.of("stock", "shelf");

@@ -75,6 +75,7 @@ final class StarterIT {
     }
 
     @Test
+    @Tag("slow")
     void namesTheCauseWhenShadingDropsReferenceFiles() throws Exception {
         project.editPom("<resource>reference.conf<", "<resource>other.conf<");
         project.maven("package", "-Pshaded", "-DskipTests", REPOSITORY);
@@ -85,6 +86,7 @@ final class StarterIT {
     }
 
     @Test
+    @Tag("slow")
     void runsWithJackson219() throws Exception {
         project.editPom(
                 "</properties>\n\n",

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the explanations of three nodes when all are healthy, when one is frozen and when two are dead. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("extended")
+@Tag("slow")
 class ExplainIT {
     private static final Duration WITHIN = Duration.ofSeconds(60);
     private static final String DOES_NOT_ANSWER =

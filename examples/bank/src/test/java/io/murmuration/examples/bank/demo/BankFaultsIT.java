@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("extended")
+@Tag("slow")
 class BankFaultsIT {
     private static final int KILLS = 5;
     private static final int BETWEEN = 500;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the lost-disk demo with three nodes and checks the errors that callers receive. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Tag("extended")
+@Tag("slow")
 class LostDiskIT {
     private static final Duration WITHIN = Duration.ofSeconds(30);
 
