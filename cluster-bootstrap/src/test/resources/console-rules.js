@@ -40,6 +40,10 @@ return (async () => {
     check('a stale view has no say', differences(compare(true))[2], []);
   }
   {
+    const compared = new Comparison().compare([node('n1', 0, 1, {role: 'follower', leader: null}), node('n2', 0, 1)]);
+    check('a leader that has stepped down no longer counts', differences(compared), [[], ['leader']]);
+  }
+  {
     const tone = heard => verdict(new Comparison().compare([
       node('n1', 0, 1, {hears: [{node: 'n2', heard}]}), node('n2', 0, 1, {}, true), node('n3', 0, 1, {}, true)])).tone;
     check('a leader needs a majority that answers it or the console', [tone(true), tone(false)], ['warn', 'bad']);
@@ -77,6 +81,14 @@ return (async () => {
     render(element, timeline.describe());
     check('a late or restarted node repeats no change', [...element.querySelectorAll('.what')].map(e => e.textContent),
       ['A Seen by n1, n2 and n3.', 'B Seen by n1 and n2.', 'A Seen by n1 and n2.']);
+  }
+  {
+    const element = document.body.appendChild(document.createElement('p'));
+    render(element, 'silent for 9 s now');
+    getSelection().setBaseAndExtent(element.firstChild, 0, element.firstChild, 14);
+    render(element, 'silent for 10 s now');
+    check('a refresh keeps the selection', String(getSelection()), 'silent for 10 s');
+    element.remove();
   }
   check('a 401 names the remedy', explainFailure({status: 401})[1].includes('admin token'), true);
   return broken;

@@ -76,10 +76,11 @@ export class Chart {
   #describe() {
     const pointed = this.#points[this.#plot?.cursor.idx];
     const point = pointed ?? this.#points.at(-1);
+    const none = point?.completed === 0 && point.failed === 0 && this.#kind === LATENCY ? 'no commands' : 'no data';
     render(this.element,
       h('dl.readings', null, this.#kind.series.map(({key, label, line}) => h('div', {'data-series': key},
         h('dt', null, h(`span.line.${line}`, {'aria-hidden': 'true'}), label),
-        h('dd', null, point?.[key] == null ? h('span.none', null, 'no data') : this.#kind.text(point[key]))))),
+        h('dd', null, point?.[key] == null ? h('span.none', null, none) : this.#kind.text(point[key]))))),
       h('div.plot', {'aria-hidden': 'true', 'data-time': pointed && clock(pointed.at), mount() {}}));
   }
 

@@ -16,11 +16,11 @@ export class Comparison {
 
   /**
    * Returns `{nodes, reference}`. The reference is the node with the best knowledge of the newest leader, or null if no
-   * node knows a leader. Each node gains `differences` (`{about, sentence}`) and `conflictFrom` (an index or null).
+   * node knows a current one. Each node gains `differences` (`{about, sentence}`) and `conflictFrom` (index or null).
    */
   compare(nodes) {
     const current = nodes.filter(node => !node.stale && participates(node.view));
-    const reference = current.filter(node => node.view.leader).sort(byAuthority)[0] ?? null;
+    const reference = current.filter(({view}) => view.leader && !isDeposed(view, current)).sort(byAuthority)[0] ?? null;
     this.#remember(reference);
     const newestTerm = Math.max(...current.map(node => node.view.term));
     return {
@@ -32,8 +32,8 @@ export class Comparison {
           const conflict = firstConflict(node.view, reference);
           conflictFrom = conflict?.index ?? null;
           differences.push(...opinions(node.view, reference), conflict ?? this.#lag(node, reference));
-        } else if (current.includes(node) && !reference && node.view.term < newestTerm) {
-          differences.push({about: 'term', sentence: `It is in term ${node.view.term}, but ${newestTerm} has begun.`});
+        } else if (current.includes(node) && !reference) {
+          differences.push(...outdated(node.view, newestTerm));
         }
         return {...node, conflictFrom, differences: differences.filter(Boolean)};
       }),
@@ -60,6 +60,20 @@ export class Comparison {
     }
     return null;
   }
+}
+
+/** Whether the leader that a view names has since stepped down. A candidate may instead have been sampled too early. */
+function isDeposed({leader, term}, current) {
+  const own = current.find(node => node.name === leader)?.view;
+  return Boolean(own) && own.role !== 'leader' && (own.term > term || (own.term === term && own.role !== 'candidate'));
+}
+
+/** What a node has yet to learn while the group has no leader. */
+function outdated({term, leader}, newestTerm) {
+  return [
+    term < newestTerm && {about: 'term', sentence: `It is in term ${term}, but term ${newestTerm} has begun.`},
+    leader && {about: 'leader', sentence: `It follows ${leader}, which no longer leads.`},
+  ];
 }
 
 function byAuthority({view: a}, {view: b}) {

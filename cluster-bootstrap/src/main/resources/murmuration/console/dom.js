@@ -42,7 +42,15 @@ function isInUse(node) {
 
 function updateText(node, text) {
   if (!node) return document.createTextNode(text);
-  if (node.data !== text) node.data = text;
+  const old = node.data;
+  if (old === text) return node;
+  // Replaces only what differs, so that a sentence stays selected while an age in it grows.
+  const shorter = Math.min(old.length, text.length);
+  let start = 0;
+  let kept = 0;
+  while (start < shorter && old[start] === text[start]) start++;
+  while (start + kept < shorter && old.at(-1 - kept) === text.at(-1 - kept)) kept++;
+  node.replaceData(start, old.length - start - kept, text.slice(start, text.length - kept));
   return node;
 }
 

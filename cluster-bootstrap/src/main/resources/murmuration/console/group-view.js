@@ -80,9 +80,9 @@ export function mountGroupView(element, {base, group, nodeActions}) {
   };
 }
 
-function headline({failure, server, loadedAt}, compared) {
+function headline({failure, server, loadedAt, incomplete}, compared) {
   if (failure) return banner('verdict', 'bad', ...explainFailure(failure, server, loadedAt));
-  if (!loadedAt) return banner('verdict', 'unknown', 'Asking the nodes…');
+  if (incomplete) return banner('verdict', 'unknown', 'Asking the nodes…');
   const {tone, sentence} = verdict(compared);
   return banner('verdict', tone, sentence);
 }

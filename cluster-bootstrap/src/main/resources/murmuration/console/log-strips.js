@@ -9,6 +9,8 @@ const TERM_COLORS = 6;
 /** A view lists at most this many terms. */
 const RUNS_MAX = 64;
 const PIXELS_PER_DIGIT = 8;
+/** The findings that say that a node's own log has stopped moving. */
+const STUCK = ['NO_LEADER', 'STALLED', 'NOT_COMMITTED', 'NOT_APPLIED'];
 
 export const termColor = term => `term-${term % TERM_COLORS}`;
 
@@ -17,7 +19,8 @@ export function logStrips(nodes, pixels) {
   const shown = nodes.filter(node => node.view && participates(node.view));
   if (!shown.length) return h('p.empty', null, 'No node reports a log.');
   const views = shown.map(node => node.view);
-  const suspects = shown.filter(node => node.stale || node.differences.length || node.view.findings.length);
+  const suspects = shown.filter(node => node.stale || node.differences.length
+    || node.view.findings.some(finding => STUCK.includes(finding.kind)));
   const position = logAxis(views, suspects.map(node => node.view));
   return [
     h('div.strips', null,

@@ -46,7 +46,7 @@ function condition({view, stale, ageMillis, differences}) {
   return view.findings.length || view.why ? ['warn', 'Needs attention'] : ['ok', 'Healthy'];
 }
 
-function facts({view, differences}) {
+function facts({view, differences, stale}) {
   const fact = (about, label, ...value) => {
     const differs = differences.some(each => each.about === about);
     return h('div', {key: about, class: `fact-${about}`},
@@ -62,7 +62,7 @@ function facts({view, differences}) {
     fact('members', 'Voters', view.members.join(', ') || 'none',
       view.learners.length > 0 && `; learners ${view.learners.join(', ')}`,
       view.outgoing.length > 0 && `; changing from ${view.outgoing.join(', ')}`),
-    fact('hears', 'Hears', hearing(view)));
+    fact('hears', stale ? 'Heard' : 'Hears', hearing(view)));
 }
 
 /** Leaves out the members whose silence is normal. */

@@ -101,6 +101,7 @@ export class Overview {
         value: this.#filter,
         oninput: event => {
           this.#filter = event.target.value;
+          this.#rowsMax = ROWS_AT_FIRST;
           this.#draw();
         },
       }),

@@ -12,6 +12,8 @@ export class Samples {
   loadedAt = null;
   /** The error of the last poll, or null. */
   failure = null;
+  /** The first response may lack views only because the server was still connecting to their nodes. */
+  incomplete = true;
 
   accept(response, now) {
     this.#nodes = response.views.map(({node, view, ageMillis, error}) => {
@@ -19,6 +21,7 @@ export class Samples {
       const known = this.#nodes.find(each => each.name === node);
       return {name: node, error, view: view ?? known?.view ?? null, at: view ? now - ageMillis : known?.at};
     }).sort((a, b) => byName(a.name, b.name));
+    this.incomplete = !this.loadedAt && response.views.some(each => each.error);
     this.server = response.node;
     this.loadedAt = now;
     this.failure = null;

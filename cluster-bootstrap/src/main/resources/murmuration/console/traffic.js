@@ -1,5 +1,7 @@
 // Derives throughput and latency from the nodes' cumulative counters. What was not observed is null, never zero.
 
+import {participates} from './comparison.js';
+
 export const WINDOW_MILLIS = 300_000;
 /** Polls that are further apart, as in a hidden tab, leave a gap. */
 const GAP_MILLIS = 6000;
@@ -22,7 +24,10 @@ export class Traffic {
       this.#front = null;
     }
     const current = nodes.filter(node => !node.stale);
-    const intervals = current.map(node => interval(this.#views.get(node.name), node.view)).filter(Boolean);
+    const measured = current.filter(node => participates(node.view))
+      .map(node => interval(this.#views.get(node.name), node.view));
+    // A sum without one of the nodes would look like a drop in the load.
+    const intervals = measured.includes(null) ? [] : measured;
     const total = key => intervals.length ? intervals.reduce((sum, each) => sum + each[key], 0) : null;
     const buckets = intervals.flatMap(each => each.buckets).sort((a, b) => a.after - b.after);
     this.points.push({

@@ -13,8 +13,8 @@ export function verdict({nodes, reference}) {
   if (!reference) {
     const standing = current.filter(node => node.view.role.endsWith('candidate'));
     const clauses = [clause(standing, 'is asking for votes', 'are asking for votes'), ...problems].filter(Boolean);
-    const nobody = current.length < nodes.length ? 'No node that answers' : 'No node';
-    return {tone: 'bad', sentence: `${nobody} knows a leader${clauses.length ? `: ${clauses.join('; ')}` : ''}.`};
+    const lacking = current.length < nodes.length ? 'No node that answers has a leader' : 'The group has no leader';
+    return {tone: 'bad', sentence: `${lacking}${clauses.length ? `: ${clauses.join('; ')}` : ''}.`};
   }
 
   const {leader, term, members} = reference.view;
