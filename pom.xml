@@ -72,7 +72,6 @@
     <jmh.version>1.37</jmh.version>
     <xchart.version>3.8.8</xchart.version>
     <uplot.version>1.6.30</uplot.version>
-    <asm.version>9.11.1</asm.version>
 
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
