@@ -10,6 +10,7 @@ import io.murmuration.actor.replica.PrioritySuspension;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -51,20 +52,34 @@ final class LocalNode {
     }
 
     Replica<?> replica(String group) {
-        return murmuration().replicas().stream()
-                .filter(replica -> replica.group().equals(group))
-                .findFirst()
-                .orElseThrow(() -> unknown(group));
+        return find(group).orElseThrow(() -> unknown(group, "; it has " + groupNames()));
     }
 
-    private ApiException unknown(String group) {
+    /** Its error names no other group, because {@link ConsoleRoutes} shows it to the viewers of one group. */
+    private GatewayReplica<?> viewed(String group) {
+        return (GatewayReplica<?>) find(group).orElseThrow(() -> unknown(group, ""));
+    }
+
+    private Optional<Replica<?>> find(String group) {
+        return murmuration().replicas().stream()
+                .filter(replica -> replica.group().equals(group))
+                .findFirst();
+    }
+
+    private String groupNames() {
         List<String> names = replicas().stream().map(Replica::group).toList();
-        String known = names.size() > NAMES_SHOWN_MAX ? names.size() + " other groups" : names.toString();
+        if (names.isEmpty()) {
+            return "none";
+        }
+        return names.size() > NAMES_SHOWN_MAX ? names.size() + " other groups" : names.toString();
+    }
+
+    private ApiException unknown(String group, String hint) {
         return new ApiException(
                 404,
                 "unknown_group",
-                "Node " + name() + " runs no replica of a group named \"" + group + "\"; it has "
-                        + (names.isEmpty() ? "none" : known) + ". Check the name, or ask a member of that group.");
+                "Node " + name() + " runs no replica of a group named \"" + group + "\"" + hint
+                        + ". Check the name, or ask a member of that group.");
     }
 
     CompletionStage<ObjectNode> status(Replica<?> replica) {
@@ -78,7 +93,7 @@ final class LocalNode {
     }
 
     CompletionStage<ObjectNode> view(String group) {
-        GatewayReplica<?> replica = (GatewayReplica<?>) replica(group);
+        GatewayReplica<?> replica = viewed(group);
         GroupRecorder recorder = replica.recorder();
         return replica.view()
                 .thenApply(view -> Documents.view(view, recorder.history().events(), recorder.commands())
@@ -87,7 +102,7 @@ final class LocalNode {
 
     /** The members that the replica knew last. Unlike a status, this does not wait for a stalled replica. */
     List<String> members(String group) {
-        return ((GatewayReplica<?>) replica(group)).recorder().history().nodes();
+        return viewed(group).recorder().history().nodes();
     }
 
     /** Asks all replicas at once, so that the report takes two seconds at most, however many of them are stalled. */

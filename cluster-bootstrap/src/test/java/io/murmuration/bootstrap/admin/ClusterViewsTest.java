@@ -140,7 +140,9 @@ final class ClusterViewsTest {
             JsonNode views = cluster.json(0, "groups/alone/views").path("views");
             assertThat(views.at("/0/view/role").asText()).isEqualTo("founding");
             assertThat(views.at("/0/view/terms")).isEmpty();
-            assertThat(views.at("/1/error").asText()).contains("n2 runs no replica");
+            assertThat(views.at("/1/error").asText())
+                    .contains("n2 runs no replica")
+                    .doesNotContain(GROUP);
             assertThat(List.of(views.at("/1/view"), views.at("/1/ageMillis"))).allMatch(JsonNode::isNull);
         });
     }

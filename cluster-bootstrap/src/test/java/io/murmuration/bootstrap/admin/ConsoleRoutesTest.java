@@ -70,7 +70,6 @@ final class ConsoleRoutesTest {
     void anApplicationServesOneGroupAlthoughTheAdminApiIsOff() throws Exception {
         try (ConsoleNodes nodes = new ConsoleNodes(root, false)) {
             MurmurationNode node = nodes.start(0, ALONE, "-Dpekko.management.http.routes.murmuration-admin=");
-            node.start(counter("bank", () -> {}));
             node.start(counter("secret", () -> {}));
             ServerBinding binding = Http.get(node.system())
                     .newServerAt("127.0.0.1", 0)
@@ -79,6 +78,12 @@ final class ConsoleRoutesTest {
                     .join();
             String own = "http://127.0.0.1:" + binding.localAddress().getPort() + "/murmuration/";
 
+            for (String path : List.of("groups/bank/view", "groups/bank/views")) {
+                assertThat(nodes.send("GET", own + path).body())
+                        .contains("unknown_group")
+                        .doesNotContain("secret");
+            }
+            node.start(counter("bank", () -> {}));
             assertThat(nodes.send("GET", nodes.url(0) + "console/").statusCode())
                     .isEqualTo(404);
             assertServed(nodes.send("GET", own + "console/group-view.js"), "text/javascript; charset=UTF-8");
