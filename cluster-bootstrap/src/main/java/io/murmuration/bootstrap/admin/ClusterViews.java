@@ -24,6 +24,7 @@ import org.apache.pekko.http.javadsl.model.Uri;
  */
 final class ClusterViews implements Extension {
     private static final Duration REMOTING_HEAD_START = Duration.ofMillis(200);
+    private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
     /** A stalled replica answers after two seconds at the latest. */
     private static final long TIMEOUT_MILLIS = 2_500;
 
@@ -45,7 +46,7 @@ final class ClusterViews implements Extension {
     private final Map<String, GroupViews> groups = new LinkedHashMap<>(16, 0.75f, true);
 
     private ClusterViews(ExtendedActorSystem system) {
-        ViewClient client = new ViewClient(system);
+        ViewClient client = new ViewClient(system, HTTP_TIMEOUT);
         this.system = system;
         this.local = new LocalNode(system);
         this.http = client;

@@ -20,13 +20,13 @@ import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.OutgoingConnection;
 import org.apache.pekko.http.javadsl.OutgoingConnectionBuilder;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,25 +42,21 @@ import scala.concurrent.duration.FiniteDuration;
 final class ViewClient {
     private static final Logger LOG = LoggerFactory.getLogger(ViewClient.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int RESPONSE_BYTES_MAX = 256 * 1024;
     private static final int CONNECTIONS_MAX = 32;
     private static final int NODES_MAX = 1_024;
 
     private final ActorSystem system;
     private final boolean tls;
-    private final ClientConnectionSettings settings;
+    private final Duration timeout;
     private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
     /** The most recently announced last; at most {@link #NODES_MAX}. */
     private final Map<String, URI> urls = new LinkedHashMap<>();
 
-    ViewClient(ActorSystem system) {
+    ViewClient(ActorSystem system, Duration timeout) {
         this.system = system;
         this.tls = TlsSettings.from(system.settings().config()).isPresent();
-        FiniteDuration timeout = FiniteDuration.fromNanos(TIMEOUT.toNanos());
-        this.settings = ClientConnectionSettings.create(system)
-                .withConnectingTimeout(timeout)
-                .withIdleTimeout(timeout);
+        this.timeout = timeout;
     }
 
     /** Records the URL of a node's {@code /murmuration}, or with null that it has none. */
@@ -86,7 +82,7 @@ final class ViewClient {
         return urls.get(node);
     }
 
-    /** Fails within two seconds unless that node returns its view of that group. */
+    /** Fails within the timeout unless that node returns its view of that group. */
     CompletionStage<JsonNode> fetch(String node, String group) {
         URI url = urlOf(node);
         if (url == null || !connections.tryAcquire()) {
@@ -95,16 +91,26 @@ final class ViewClient {
         return CompletableFuture.completedStage(url.getRawPath() + "/groups/" + group + "/view")
                 .thenCompose(path -> Source.single(HttpRequest.GET(path))
                         .via(connection(url))
-                        .mapAsync(
-                                1,
-                                response -> response.entity().toStrict(TIMEOUT.toMillis(), RESPONSE_BYTES_MAX, system))
-                        .completionTimeout(TIMEOUT)
+                        .mapAsync(1, this::body)
+                        .completionTimeout(timeout)
                         .runWith(Sink.head(), system))
                 .thenApply(body -> parse(body, node, group))
                 .whenComplete((view, failure) -> connections.release());
     }
 
+    /** Not {@code toStrict}, which refuses a large body without cancelling it, so that the connection stays open. */
+    private CompletionStage<ByteString> body(HttpResponse response) {
+        return response.entity()
+                .withSizeLimit(RESPONSE_BYTES_MAX)
+                .getDataBytes()
+                .runFold(ByteString.emptyByteString(), ByteString::concat, system);
+    }
+
     private Flow<HttpRequest, HttpResponse, CompletionStage<OutgoingConnection>> connection(URI url) {
+        FiniteDuration limit = FiniteDuration.fromNanos(timeout.toNanos());
+        ClientConnectionSettings settings = ClientConnectionSettings.create(system)
+                .withConnectingTimeout(limit)
+                .withIdleTimeout(limit);
         OutgoingConnectionBuilder builder =
                 Http.get(system).connectionTo(url.getHost()).withClientConnectionSettings(settings);
         if (url.getPort() > 0) {
@@ -118,10 +124,10 @@ final class ViewClient {
     }
 
     /** Checks the names, because a URL such as that of localhost can lead to another node than the one that sent it. */
-    private static JsonNode parse(HttpEntity.Strict body, String node, String group) {
+    private static JsonNode parse(ByteString body, String node, String group) {
         JsonNode view;
         try {
-            view = JSON.readTree(body.getData().utf8String());
+            view = JSON.readTree(body.utf8String());
         } catch (JsonProcessingException malformed) {
             throw new UncheckedIOException(malformed);
         }

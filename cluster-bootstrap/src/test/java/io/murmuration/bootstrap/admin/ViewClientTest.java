@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** The client against a server socket that misbehaves. */
 final class ViewClientTest {
     private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Duration SILENCE = Duration.ofSeconds(2);
     private static final String VIEW = "{\"node\":\"n2\",\"group\":\"bank\"}";
 
     private static ActorSystem system;
@@ -48,7 +49,8 @@ final class ViewClientTest {
     /** Returns once the client has closed its connection. */
     private static CompletionStage<JsonNode> fetchFromServerThatSends(String response) throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            ViewClient client = new ViewClient(system);
+            server.setSoTimeout((int) LONG.toMillis());
+            ViewClient client = new ViewClient(system, response.isEmpty() ? SILENCE : LONG.multipliedBy(2));
             client.nodeIsAt("n2", "http://127.0.0.1:" + server.getLocalPort() + "/ops/murmuration");
             CompletionStage<JsonNode> view = client.fetch("n2", "bank");
             try (Socket socket = server.accept()) {
@@ -76,11 +78,11 @@ final class ViewClientTest {
     @Test
     void refusesAnythingButThatNodesViewAndClosesTheConnection() throws IOException {
         for (String response : List.of(
-                "",
                 response("200 OK", VIEW.replace("n2", "n1")),
                 response("200 OK", "<html>"),
                 response("200 OK", VIEW + " ".repeat(300_000)),
-                response("302 Found\r\nLocation: /elsewhere", ""))) {
+                response("302 Found\r\nLocation: /elsewhere", ""),
+                "")) { // Last, so that the client has warmed up and sends its request within the short timeout.
             assertThat(fetchFromServerThatSends(response).toCompletableFuture().handle((view, failure) -> failure))
                     .succeedsWithin(LONG)
                     .isNotNull();
@@ -89,7 +91,7 @@ final class ViewClientTest {
 
     @Test
     void ignoresAUrlOfAnotherSchemeOrWithoutAHost() {
-        ViewClient client = new ViewClient(system);
+        ViewClient client = new ViewClient(system, LONG);
         for (String url : List.of("https://127.0.0.1:1/murmuration", "file:/murmuration", "http:///x", "a b")) {
             client.nodeIsAt("n2", url);
             assertThat(client.urlOf("n2")).as(url).isNull();
