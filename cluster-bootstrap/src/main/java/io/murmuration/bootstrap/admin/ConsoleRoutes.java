@@ -2,10 +2,7 @@ package io.murmuration.bootstrap.admin;
 
 import io.murmuration.bootstrap.MurmurationNode;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 
@@ -21,12 +18,12 @@ import org.apache.pekko.http.javadsl.server.Route;
  * @since 0.1.0
  */
 public final class ConsoleRoutes {
+    private final ClassicActorSystemProvider system;
     private final ClusterViews views;
-    private final ConsoleFiles files;
 
     private ConsoleRoutes(ClassicActorSystemProvider system) {
+        this.system = system;
         this.views = ClusterViews.of(system);
-        this.files = ConsoleFiles.of(system.classicSystem());
     }
 
     /**
@@ -57,11 +54,12 @@ public final class ConsoleRoutes {
      * @return the route
      */
     public Route group(String group) {
+        ConsoleFiles files = ConsoleFiles.of(system.classicSystem());
         List<String> view = List.of("groups", group, "view");
         List<String> all = List.of("groups", group, "views");
         return Routing.below((request, path) -> {
             if (path.get(0).equals("console")) {
-                return Routing.respond(() -> file(request, path));
+                return Routing.respond(() -> files.serve(request, path.subList(1, path.size())));
             } else if (path.equals(view)) {
                 return Routing.respond(() -> Routing.get(request, () -> views.view(group)));
             } else if (path.equals(all)) {
@@ -69,9 +67,5 @@ public final class ConsoleRoutes {
             }
             return Directives.reject();
         });
-    }
-
-    private CompletionStage<HttpResponse> file(HttpRequest request, List<String> path) {
-        return files.serve(request, path.subList(1, path.size()));
     }
 }

@@ -51,14 +51,9 @@ final class ViewMessenger extends AbstractActorWithTimers {
     private record Tick() {}
 
     private static final class Greeting {
-        private final String address;
         private boolean answered;
         private int pauseTicks = 1;
         private long dueTick;
-
-        Greeting(String address) {
-            this.address = address;
-        }
     }
 
     private final ActorSystem system = getContext().getSystem();
@@ -171,23 +166,24 @@ final class ViewMessenger extends AbstractActorWithTimers {
         greetings.keySet().retainAll(members);
         for (String node : members) {
             if (!node.equals(local.name())) {
-                directory.addressOf(node).ifPresent(address -> greet(node, address));
+                greet(node, greetings.computeIfAbsent(node, name -> new Greeting()));
             }
         }
     }
 
-    /** Repeats the greeting, ever less often, until it is answered. A node that restarts sends its own. */
-    private void greet(String node, String address) {
-        Greeting greeting = greetings.get(node);
-        if (greeting == null || !greeting.address.equals(address)) {
-            greeting = new Greeting(address);
-            greetings.put(node, greeting);
+    /**
+     * Repeats the greeting, ever less often, until it is answered. A node that restarts or moves sends its own. Looks
+     * up an address only to use it, because a lookup of an unreachable node starts a round of discovery.
+     */
+    private void greet(String node, Greeting greeting) {
+        if (greeting.answered || ticks < greeting.dueTick) {
+            return;
         }
-        if (!greeting.answered && ticks >= greeting.dueTick) {
+        directory.addressOf(node).ifPresent(address -> {
             greeting.dueTick = ticks + greeting.pauseTicks;
             greeting.pauseTicks = Math.min(2 * greeting.pauseTicks, GREETING_TICKS_MAX);
             send(address, message("hello"));
-        }
+        });
     }
 
     private void welcomedBy(String node) {
