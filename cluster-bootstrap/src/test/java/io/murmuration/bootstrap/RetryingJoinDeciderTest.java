@@ -3,6 +3,7 @@ package io.murmuration.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,6 +50,12 @@ final class RetryingJoinDeciderTest {
             nodes.add(ActorSystem.create("formation", ConfigFactory.load(ConfigFactory.parseString(SETTINGS))));
         }
         nodes.sort(Comparator.comparing(RetryingJoinDeciderTest::address, Address.addressOrdering()));
+        // A first handshake may take longer than a vote, and silence counts as consent.
+        for (ActorSystem from : nodes) {
+            for (ActorSystem to : nodes) {
+                Installation.result(from.actorSelection(address(to) + "/system").resolveOne(Duration.ofSeconds(30)));
+            }
+        }
     }
 
     @AfterEach
