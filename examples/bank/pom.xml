@@ -56,9 +56,27 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
+      <!-- "bank up" cuts nodes off with it, and leaves it off their class path. A service needs it only in scope test. -->
       <groupId>io.murmuration</groupId>
       <artifactId>murmuration-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Drives Chromium in the page's test. -->
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <version>${selenium.version}</version>
       <scope>test</scope>
+      <exclusions>
+        <!-- Already on the class path, in versions that suffice. -->
+        <exclusion>
+          <groupId>org.jspecify</groupId>
+          <artifactId>jspecify</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>net.bytebuddy</groupId>
+          <artifactId>byte-buddy</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

@@ -11,7 +11,9 @@ info:
     unless 1,000,000 payments follow, and often for far longer: never use one for a second payment.
 
     Errors are application/problem+json (RFC 9457). After "not-applied", the request had no effect. After "outcome-unknown",
-    retry with the same Idempotency-Key.
+    retry with the same Idempotency-Key. With the header "Prefer: status-in-body", errors have the HTTP status 200.
+
+    A browser may write only from the bank's own origin. Clients that send neither Origin nor Sec-Fetch-Site are not affected.
 servers:
   - url: http://127.0.0.1:8081
 paths:
@@ -276,6 +278,28 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/Explanation'
+  /murmuration/groups/bank/view:
+    get:
+      operationId: view
+      summary: Returns this node's view of the group, as in Murmuration's admin API.
+      responses:
+        '200':
+          description: The view. Errors have the format of the admin API.
+          content:
+            application/json:
+              schema:
+                type: object
+  /murmuration/groups/bank/views:
+    get:
+      operationId: views
+      summary: Returns every node's view of the group, as in Murmuration's admin API.
+      responses:
+        '200':
+          description: The views, each with its age. Errors have the format of the admin API.
+          content:
+            application/json:
+              schema:
+                type: object
   /openapi.yaml:
     get:
       operationId: openapi
@@ -290,11 +314,16 @@ paths:
   /:
     get:
       operationId: welcome
-      summary: Returns a welcome message.
+      summary: Returns the bank's page if Accept names text/html, otherwise a line of text.
       responses:
+        '307':
+          description: Under "bank up", a browser on the same machine is sent to the page with the fault buttons.
         '200':
-          description: A short text.
+          description: The page, whose files are below /page/ and /murmuration/console/, or the text.
           content:
+            text/html:
+              schema:
+                type: string
             text/plain:
               schema:
                 type: string

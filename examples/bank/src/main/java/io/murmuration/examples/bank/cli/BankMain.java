@@ -36,6 +36,8 @@ import picocli.CommandLine.Spec;
             FaultCommands.Kill.class,
             FaultCommands.Pause.class,
             FaultCommands.Resume.class,
+            FaultCommands.Cut.class,
+            FaultCommands.Heal.class,
             FaultCommands.Restart.class,
             GenerateCommand.class
         },

@@ -1,32 +1,24 @@
 package io.murmuration.examples.bank.cli;
 
-import io.murmuration.examples.bank.fleet.Fleet;
-import io.murmuration.examples.bank.fleet.FleetException;
-import io.murmuration.examples.bank.fleet.ProcessRef;
-import io.murmuration.examples.bank.fleet.RunFile;
+import io.murmuration.examples.bank.fleet.Fault;
+import io.murmuration.examples.bank.fleet.Faults;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The commands that inject faults: kill, pause, resume and restart a node. */
+/** The commands that inject faults: kill, pause, resume, cut off, heal and restart a node. */
 final class FaultCommands {
-    private static final Duration START_WITHIN = Duration.ofSeconds(60);
-    private static final long POLL_MILLIS = 100;
-
     private FaultCommands() {}
 
-    /** The options that select a node. */
-    private static final class Target {
-        @Parameters(paramLabel = "NODE", description = "The node, for example n1.")
-        private String node = "";
+    private abstract static class FaultCommand implements Callable<Integer> {
+        @Spec
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private CommandSpec spec;
 
         @Option(
                 names = "--dir",
@@ -35,127 +27,80 @@ final class FaultCommands {
                 description = "The nodes' data directory. Default: ${DEFAULT-VALUE}.")
         private Path dir = Path.of("bank-data");
 
-        RunFile runFile() {
-            return RunFile.read(dir)
-                    .filter(file -> file.launcher().find().isPresent())
-                    .orElseThrow(() -> new FleetException("No bank is running in " + dir
-                            + "; start one with \"bank up\", or give its directory with --dir."));
-        }
+        abstract String run(Faults faults) throws InterruptedException;
 
-        RunFile.Running running() {
-            RunFile file = runFile();
-            return file.node(node)
-                    .orElseThrow(() -> new FleetException("There is no node " + node + "; the nodes are "
-                            + file.nodes().stream()
-                                    .map(other -> other.spec().id())
-                                    .toList() + "."));
-        }
-
-        ProcessRef process() {
-            ProcessRef process = running().process();
-            if (process == null || process.find().isEmpty()) {
-                throw new FleetException(node + " is not running; start it with \"bank restart " + node + "\".");
-            }
-            return process;
-        }
-
-        void requireDone(boolean done, String what) {
-            if (!done) {
-                throw new FleetException(
-                        node + " was not " + what + ": the signal did not reach it; see \"bank status\".");
-            }
+        @Override
+        public Integer call() throws InterruptedException {
+            spec.commandLine().getOut().println(run(new Faults(dir)));
+            return Exit.DONE;
         }
     }
 
-    private static int done(CommandSpec spec, String what) {
-        spec.commandLine().getOut().println(what);
-        return Exit.DONE;
+    private abstract static class OnOneNode extends FaultCommand {
+        private final Fault fault;
+
+        @Parameters(paramLabel = "NODE", description = "The node, for example n1.")
+        private String node = "";
+
+        OnOneNode(Fault fault) {
+            this.fault = fault;
+        }
+
+        @Override
+        String run(Faults faults) throws InterruptedException {
+            return faults.apply(fault, node);
+        }
     }
 
     @Command(name = "kill", description = "Kills a node (SIGKILL).", mixinStandardHelpOptions = true)
-    static final class Kill implements Callable<Integer> {
-        @Spec
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private CommandSpec spec;
-
-        @Mixin
-        private final Target target = new Target();
-
-        @Override
-        public Integer call() {
-            target.requireDone(target.process().kill(), "killed");
-            return done(spec, target.node + " was killed.");
+    static final class Kill extends OnOneNode {
+        Kill() {
+            super(Fault.KILL);
         }
     }
 
     @Command(name = "pause", description = "Pauses a node (SIGSTOP).", mixinStandardHelpOptions = true)
-    static final class Pause implements Callable<Integer> {
-        @Spec
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private CommandSpec spec;
-
-        @Mixin
-        private final Target target = new Target();
-
-        @Override
-        public Integer call() {
-            target.requireDone(target.process().pause(), "paused");
-            return done(spec, target.node + " is paused.");
+    static final class Pause extends OnOneNode {
+        Pause() {
+            super(Fault.PAUSE);
         }
     }
 
     @Command(name = "resume", description = "Resumes a paused node (SIGCONT).", mixinStandardHelpOptions = true)
-    static final class Resume implements Callable<Integer> {
-        @Spec
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private CommandSpec spec;
-
-        @Mixin
-        private final Target target = new Target();
-
-        @Override
-        public Integer call() {
-            target.requireDone(target.process().resume(), "resumed");
-            return done(spec, target.node + " was resumed.");
+    static final class Resume extends OnOneNode {
+        Resume() {
+            super(Fault.RESUME);
         }
     }
 
-    /** The launcher starts the new process, so that the node still ends with the launcher. */
     @Command(
             name = "restart",
             description = "Restarts a node, killing it first if it is running.",
             mixinStandardHelpOptions = true)
-    static final class Restart implements Callable<Integer> {
-        @Spec
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private CommandSpec spec;
+    static final class Restart extends OnOneNode {
+        Restart() {
+            super(Fault.RESTART);
+        }
+    }
 
-        @Mixin
-        private final Target target = new Target();
+    @Command(
+            name = "cut",
+            description = "Cuts a node off from the other nodes. Its HTTP and management ports stay reachable.",
+            mixinStandardHelpOptions = true)
+    static final class Cut extends OnOneNode {
+        Cut() {
+            super(Fault.CUT);
+        }
+    }
+
+    @Command(name = "heal", description = "Reconnects a node that is cut off, or all.", mixinStandardHelpOptions = true)
+    static final class Heal extends FaultCommand {
+        @Parameters(paramLabel = "NODE", arity = "0..1", description = "The node, for example n1. Default: all nodes.")
+        private @Nullable String node;
 
         @Override
-        public Integer call() throws InterruptedException {
-            ProcessRef before = target.running().process();
-            long deadline = System.nanoTime() + START_WITHIN.toNanos();
-            if (before != null && before.kill()) {
-                await(deadline, () -> before.find().isEmpty());
-            }
-            Fleet.requestStart(target.dir, target.node);
-            await(deadline, () -> started(target.running().process(), before));
-            return done(spec, target.node + " was restarted.");
-        }
-
-        private static boolean started(@Nullable ProcessRef now, @Nullable ProcessRef before) {
-            return now != null && !now.equals(before) && now.find().isPresent();
-        }
-
-        private void await(long deadline, BooleanSupplier condition) throws InterruptedException {
-            while (!condition.getAsBoolean()) {
-                if (System.nanoTime() > deadline) {
-                    throw new FleetException(target.node + " did not start within " + START_WITHIN.toSeconds() + " s.");
-                }
-                Thread.sleep(POLL_MILLIS);
-            }
+        String run(Faults faults) throws InterruptedException {
+            return node == null ? faults.healAll() : faults.apply(Fault.HEAL, node);
         }
     }
 }

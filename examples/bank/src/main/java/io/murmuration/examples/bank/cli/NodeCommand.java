@@ -4,10 +4,12 @@ import io.murmuration.examples.bank.fleet.NodeSpec;
 import io.murmuration.examples.bank.node.BankNode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -66,6 +68,9 @@ final class NodeCommand implements Callable<Integer> {
     @Mixin
     private final OriginOptions origins = new OriginOptions();
 
+    @Option(names = "--page", hidden = true)
+    private @Nullable URI page;
+
     @Option(names = "--until-stdin-ends", hidden = true)
     private boolean untilStdinEnds;
 
@@ -75,7 +80,7 @@ final class NodeCommand implements Callable<Integer> {
         if (untilStdinEnds) {
             endWithStdin();
         }
-        BankNode node = BankNode.start(self, members, dir, origins.list());
+        BankNode node = BankNode.start(self, members, dir, origins.list(), page);
         PrintWriter out = spec.commandLine().getOut();
         out.println(
                 "READY " + id + " " + self.url() + "/ management http://" + host + ":" + self.managementPort() + "/");

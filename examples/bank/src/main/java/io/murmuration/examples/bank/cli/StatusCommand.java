@@ -2,8 +2,9 @@ package io.murmuration.examples.bank.cli;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.examples.bank.client.NodeView;
-import io.murmuration.examples.bank.fleet.RunFile;
+import io.murmuration.examples.bank.fleet.NodeState;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.time.Duration;
@@ -31,7 +32,7 @@ final class StatusCommand implements Callable<Integer> {
     @Mixin
     private final Connection connection = new Connection();
 
-    private record Line(String name, Optional<NodeView> view, String otherwise) {}
+    private record Line(String name, Optional<NodeView> view, String otherwise, boolean cut) {}
 
     @Override
     public Integer call() {
@@ -39,7 +40,9 @@ final class StatusCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         if (connection.json()) {
             ArrayNode views = new ObjectMapper().createArrayNode();
-            lines.forEach(line -> line.view().ifPresent(view -> views.add(view.json())));
+            lines.forEach(line -> line.view()
+                    .ifPresent(
+                            view -> views.add(view.json().<ObjectNode>deepCopy().put("cut", line.cut()))));
             out.println(views);
         } else {
             print(out, lines);
@@ -51,23 +54,30 @@ final class StatusCommand implements Callable<Integer> {
         Duration limit =
                 connection.timeout().compareTo(RESPONSE_TIMEOUT_MAX) < 0 ? connection.timeout() : RESPONSE_TIMEOUT_MAX;
         List<URI> urls = connection.urls();
-        Optional<RunFile> runFile = RunFile.read(connection.dir());
+        List<NodeState> states = NodeState.of(connection.dir());
         List<CompletableFuture<Line>> asked = new ArrayList<>();
         for (URI url : urls) {
-            asked.add(CompletableFuture.supplyAsync(() -> line(url, runFile, limit)));
+            asked.add(CompletableFuture.supplyAsync(() -> line(url, states, limit)));
         }
         return asked.stream().map(CompletableFuture::join).toList();
     }
 
-    private static Line line(URI url, Optional<RunFile> runFile, Duration limit) {
-        Optional<RunFile.Running> running = runFile.flatMap(file -> file.nodes().stream()
-                .filter(node -> node.spec().url().equals(url))
-                .findFirst());
-        String name = running.map(node -> node.spec().id()).orElse(url.getAuthority());
+    private static Line line(URI url, List<NodeState> states, Duration limit) {
+        Optional<NodeState> state =
+                states.stream().filter(node -> node.spec().url().equals(url)).findFirst();
+        String name = state.map(node -> node.spec().id()).orElse(url.getAuthority());
         Optional<NodeView> view = NodeView.of(url, limit);
-        String otherwise = running.map(node -> node.isAlive() ? "does not respond" : "is not running")
+        String otherwise = state.map(node -> switch (node.process()) {
+                    case RUNNING -> "does not respond";
+                    case PAUSED -> "does not respond: it is paused";
+                    case STOPPED -> "is not running";
+                })
                 .orElse("cannot be reached");
-        return new Line(view.map(NodeView::node).orElse(name), view, otherwise);
+        return new Line(
+                view.map(NodeView::node).orElse(name),
+                view,
+                otherwise,
+                state.map(NodeState::cut).orElse(false));
     }
 
     private static void print(PrintWriter out, List<Line> lines) {
@@ -78,24 +88,30 @@ final class StatusCommand implements Callable<Integer> {
                 .orElse(0);
         out.printf(ROW, "node", "role", "term", "leader", "last", "commit", "applied", "lag", "disk");
         for (Line line : lines) {
-            if (line.view().isEmpty()) {
-                out.printf("%-5s %s%n", line.name(), line.otherwise());
-                continue;
+            line.view()
+                    .ifPresentOrElse(
+                            view -> print(out, line.name(), view, furthest),
+                            () -> out.printf("%-5s %s%n", line.name(), line.otherwise()));
+            if (line.cut()) {
+                out.println(
+                        "      " + line.name() + " is cut off; reconnect it with \"bank heal " + line.name() + "\".");
             }
-            NodeView view = line.view().get();
-            out.printf(
-                    ROW,
-                    line.name(),
-                    view.role(),
-                    view.number("term"),
-                    view.leader().isEmpty() ? "-" : view.leader(),
-                    view.number("last"),
-                    view.number("commit"),
-                    view.number("applied"),
-                    furthest - view.number("applied"),
-                    String.format(Locale.ROOT, "%.1f MiB", view.number("diskBytes") / 1048576.0));
-            notes(view).forEach(note -> out.println("      " + note));
         }
+    }
+
+    private static void print(PrintWriter out, String name, NodeView view, long furthest) {
+        out.printf(
+                ROW,
+                name,
+                view.role(),
+                view.number("term"),
+                view.leader().isEmpty() ? "-" : view.leader(),
+                view.number("last"),
+                view.number("commit"),
+                view.number("applied"),
+                furthest - view.number("applied"),
+                String.format(Locale.ROOT, "%.1f MiB", view.number("diskBytes") / 1048576.0));
+        notes(view).forEach(note -> out.println("      " + note));
     }
 
     /** Returns the details that have no column in the table. */

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 
 /**
  * An HTTP client that retries each call across the nodes, with the same idempotency key, until it gets a definite
@@ -42,7 +43,18 @@ public final class BankClient implements AutoCloseable {
      * @param tryTimeout how long to wait for one node before trying another
      */
     public BankClient(List<URI> urls, Duration tryTimeout) {
-        this.targets = new Targets(urls);
+        this(urls, tryTimeout, url -> false);
+    }
+
+    /**
+     * Creates a client that avoids nodes which are known to be faulty.
+     *
+     * @param urls the nodes
+     * @param tryTimeout how long to wait for one node before trying another
+     * @param faulty whether a node should be used only if all nodes are faulty; must be quick
+     */
+    public BankClient(List<URI> urls, Duration tryTimeout, Predicate<URI> faulty) {
+        this.targets = new Targets(urls, faulty);
         this.tryTimeout = tryTimeout;
         this.executor = Executors.newFixedThreadPool(2, task -> {
             Thread thread = new Thread(task, "bank-client");

@@ -39,6 +39,9 @@ public final class Fleet implements AutoCloseable {
     private final FileChannel lockFile;
     private final Watchdog watchdog;
     private final Map<String, Process> processes = new LinkedHashMap<>();
+    private @Nullable Cuts cuts;
+    private int pagePort;
+    private List<String> pageArguments = List.of();
     private boolean closed;
 
     private Fleet(
@@ -138,6 +141,30 @@ public final class Fleet implements AutoCloseable {
         return specs.stream().map(NodeSpec::url).toList();
     }
 
+    /**
+     * The data directory.
+     *
+     * @return as given to {@link #open}
+     */
+    public Path dir() {
+        return dir;
+    }
+
+    /**
+     * Prepares the nodes for the launcher's page: they send browsers there, and they can be cut off. Their traffic then
+     * passes through this process. Call it before any node starts.
+     *
+     * @param page the page's address
+     * @param origins the origins that may write to a node, besides its own
+     */
+    public synchronized void attachPage(URI page, List<String> origins) {
+        cuts = Cuts.create(dir, specs);
+        pagePort = page.getPort();
+        pageArguments = Stream.concat(
+                        Stream.of("--page=" + page), origins.stream().map(origin -> "--origin=" + origin))
+                .toList();
+    }
+
     /** Starts all nodes. */
     public void startAll() {
         specs.forEach(spec -> start(spec.id()));
@@ -155,7 +182,7 @@ public final class Fleet implements AutoCloseable {
             return;
         }
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "bank-node"));
-        command.addAll(java.with(arguments(spec)));
+        command.addAll(java.with(cuts == null ? List.of() : cuts.jvmOptions(id), arguments(spec)));
         try {
             // Ctrl-C reaches every process of a terminal. The nodes ignore it, and the launcher stops them gracefully.
             Process process = new ProcessBuilder(command)
@@ -176,6 +203,7 @@ public final class Fleet implements AutoCloseable {
         arguments.addAll(List.of("--host", spec.host(), "--http-port", Integer.toString(spec.httpPort())));
         arguments.addAll(List.of("--management-port", Integer.toString(spec.managementPort())));
         arguments.add("--until-stdin-ends");
+        arguments.addAll(pageArguments);
         for (NodeSpec member : specs) {
             arguments.addAll(List.of("--member", member.id() + "=" + member.address()));
         }
@@ -199,7 +227,7 @@ public final class Fleet implements AutoCloseable {
             Process process = processes.get(spec.id());
             running.add(new RunFile.Running(spec, process == null ? null : ProcessRef.of(process.toHandle())));
         }
-        new RunFile(ProcessRef.of(ProcessHandle.current()), running).write(dir);
+        new RunFile(ProcessRef.of(ProcessHandle.current()), running, pagePort).write(dir);
     }
 
     /**
@@ -343,7 +371,13 @@ public final class Fleet implements AutoCloseable {
             }
         }
         watchdog.close();
-        release(lockFile);
+        try {
+            if (cuts != null) {
+                Cuts.delete(dir);
+            }
+        } finally {
+            release(lockFile);
+        }
     }
 
     /**

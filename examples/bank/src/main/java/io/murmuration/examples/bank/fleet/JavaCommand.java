@@ -1,8 +1,12 @@
 package io.murmuration.examples.bank.fleet;
 
+import io.murmuration.testkit.jvm.JvmNetwork;
+import java.io.File;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The command that starts a node's JVM.
@@ -39,10 +43,30 @@ public record JavaCommand(String classPath, List<String> options, List<String> m
         return new JavaCommand(other, options, main);
     }
 
-    List<String> with(List<String> arguments) {
+    /** Returns a copy without the test kit on its class path. Only the launcher needs it. */
+    public JavaCommand withoutTestKit() {
+        Path testKit;
+        try {
+            testKit = Path.of(JvmNetwork.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+        } catch (URISyntaxException e) {
+            return this;
+        }
+        List<String> rest = Stream.of(classPath.split(File.pathSeparator, -1))
+                .filter(entry -> !Path.of(entry).toAbsolutePath().normalize().equals(testKit))
+                .toList();
+        // A single jar holds the bank too.
+        return rest.isEmpty() ? this : withClassPath(String.join(File.pathSeparator, rest));
+    }
+
+    List<String> with(List<String> moreOptions, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home", ""), "bin", "java").toString());
         command.addAll(options);
+        command.addAll(moreOptions);
         command.add("-cp");
         command.add(classPath);
         command.addAll(main);

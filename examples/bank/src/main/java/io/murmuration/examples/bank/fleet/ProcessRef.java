@@ -3,6 +3,10 @@ package io.murmuration.examples.bank.fleet;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -89,6 +93,29 @@ public record ProcessRef(long pid, long startMillis) {
     public boolean terminate() {
         boolean asked = find().map(ProcessHandle::destroy).orElse(false);
         return signal("CONT") && asked;
+    }
+
+    /**
+     * Whether the process is paused, whoever sent it the signal.
+     *
+     * @return false if it is running, has ended, or its state cannot be read
+     */
+    public boolean isPaused() {
+        try {
+            if (Files.isDirectory(Path.of("/proc/self"))) {
+                // The state follows the command's name, which is in parentheses and may contain any character.
+                String stat = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
+                return stat.startsWith(") T", stat.lastIndexOf(')'));
+            }
+            Process ps = new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(pid)).start();
+            try (InputStream state = ps.getInputStream()) {
+                return new String(state.readAllBytes(), StandardCharsets.US_ASCII)
+                        .strip()
+                        .startsWith("T");
+            }
+        } catch (IOException gone) {
+            return false;
+        }
     }
 
     private boolean signal(String name) {

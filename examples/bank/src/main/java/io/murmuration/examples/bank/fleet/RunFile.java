@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param launcher the process that started them
  * @param nodes the nodes
+ * @param pagePort the port of the launcher's page, or 0 if it has none
  */
-public record RunFile(ProcessRef launcher, List<Running> nodes) {
+public record RunFile(ProcessRef launcher, List<Running> nodes, int pagePort) {
     private static final String NAME = "bank.json";
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -43,6 +44,20 @@ public record RunFile(ProcessRef launcher, List<Running> nodes) {
     /** Copies the list. */
     public RunFile {
         nodes = List.copyOf(nodes);
+    }
+
+    /** Creates the file of a launcher without a page. */
+    public RunFile(ProcessRef launcher, List<Running> nodes) {
+        this(launcher, nodes, 0);
+    }
+
+    /**
+     * Whether the launcher is a {@code bank up} that serves the page and can cut nodes off.
+     *
+     * @return false for the demo, and for a file of an older build
+     */
+    public boolean hasPage() {
+        return pagePort != 0;
     }
 
     /**
@@ -79,7 +94,10 @@ public record RunFile(ProcessRef launcher, List<Running> nodes) {
                         node.required("managementPort").asInt());
                 nodes.add(new Running(spec, node.has("pid") ? process(node) : null));
             }
-            return Optional.of(new RunFile(process(json.required("launcher")), nodes));
+            return Optional.of(new RunFile(
+                    process(json.required("launcher")),
+                    nodes,
+                    json.path("pagePort").asInt(0)));
         } catch (IOException | IllegalArgumentException e) {
             throw new FleetException(
                     file + " cannot be read (" + e.getMessage() + "); if no bank is running there, remove it.");
@@ -94,6 +112,9 @@ public record RunFile(ProcessRef launcher, List<Running> nodes) {
     void write(Path dir) throws IOException {
         ObjectNode json = MAPPER.createObjectNode();
         json.putObject("launcher").put("pid", launcher.pid()).put("startMillis", launcher.startMillis());
+        if (hasPage()) {
+            json.put("pagePort", pagePort);
+        }
         ArrayNode list = json.putArray("nodes");
         for (Running node : nodes) {
             NodeSpec spec = node.spec();

@@ -73,14 +73,19 @@ public final class BankRoutes extends AllDirectives {
      * @return the route to bind
      */
     public Route route() {
-        return route(new OriginGuard("localhost", List.of()));
+        return route(new OriginGuard("localhost", List.of()), PageRoutes.withoutConsole());
     }
 
-    Route route(OriginGuard guard) {
+    Route route(OriginGuard guard, PageRoutes page) {
         ExceptionHandler failures = ExceptionHandler.newBuilder()
                 .matchAny(failure -> complete(Failures.response(failure)))
                 .build();
-        return handleRejections(rejections(), () -> handleExceptions(failures, () -> guarded(guard, this::routes)));
+        Route api = handleRejections(
+                rejections(),
+                () -> handleExceptions(failures, () -> guarded(guard, () -> concat(routes(), page.route()))));
+        return extractRequest(request -> headers(request, "prefer").contains(PageFiles.STATUS_IN_BODY)
+                ? mapResponse(Problem::withStatusInBody, () -> api)
+                : api);
     }
 
     /** Guards by method and not by path, so that a new route cannot be forgotten. */
@@ -102,7 +107,6 @@ public final class BankRoutes extends AllDirectives {
 
     private Route routes() {
         return concat(
-                pathSingleSlash(() -> get(() -> complete(welcome()))),
                 path("openapi.yaml", () -> get(() -> complete(openApi()))),
                 path("events", () -> get(() -> complete(events.response()))),
                 path(
@@ -286,13 +290,6 @@ public final class BankRoutes extends AllDirectives {
                 .orElse("");
         Problem problem = Problem.of(405, "method-not-allowed", "Method not allowed", "Allowed here: " + allowed + ".");
         return complete(problem.response().addHeader(RawHeader.create("Allow", allowed)));
-    }
-
-    private static HttpResponse welcome() {
-        return HttpResponse.create()
-                .withEntity(
-                        ContentTypes.TEXT_PLAIN_UTF8,
-                        "This is a node of a replicated bank. Its API is described at /openapi.yaml.\n");
     }
 
     private static HttpResponse openApi() {

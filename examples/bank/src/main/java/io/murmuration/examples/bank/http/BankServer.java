@@ -41,13 +41,14 @@ public final class BankServer {
      */
     public static CompletionStage<BankServer> bind(
             ActorSystem<?> system, Replica<Ledger> bank, String host, int port, LongSupplier diskBytes) {
-        return bind(system, bank, host, port, diskBytes, new OriginGuard(host, List.of()));
+        return bind(system, bank, host, port, diskBytes, new OriginGuard(host, List.of()), PageRoutes.withoutConsole());
     }
 
     /**
-     * Binds the interface, with further origins that may write.
+     * Binds the interface, with the complete page.
      *
      * @param guard decides which browsers may write
+     * @param page the routes of the page
      * @return the server; fails if the port is taken
      */
     public static CompletionStage<BankServer> bind(
@@ -56,12 +57,13 @@ public final class BankServer {
             String host,
             int port,
             LongSupplier diskBytes,
-            OriginGuard guard) {
+            OriginGuard guard,
+            PageRoutes page) {
         EventStream events = new EventStream(bank, diskBytes);
         return Http.get(system)
                 .newServerAt(host, port)
                 .withSettings(settings(system))
-                .bind(new BankRoutes(bank, events).route(guard))
+                .bind(new BankRoutes(bank, events).route(guard, page))
                 .thenApply(binding -> new BankServer(binding, events));
     }
 

@@ -36,11 +36,13 @@ public record Problem(
         return new Problem(status, code, title, detail, null, null);
     }
 
-    static Problem malformed(String field, String detail) {
+    /** A request that names an invalid value in {@code field}. */
+    public static Problem malformed(String field, String detail) {
         return new Problem(400, "malformed", "Malformed request", detail, field, null);
     }
 
-    static Problem tooLarge() {
+    /** A body above the limit. */
+    public static Problem tooLarge() {
         return of(
                 413,
                 "too-large",
@@ -56,7 +58,8 @@ public record Problem(
                 "The body did not arrive in time. The request had no effect and is safe to retry.");
     }
 
-    static Problem outcomeUnknown(String detail) {
+    /** A request that may have taken effect. */
+    public static Problem outcomeUnknown(String detail) {
         return of(504, "outcome-unknown", "Outcome unknown", detail);
     }
 
@@ -74,7 +77,8 @@ public record Problem(
         return new Problem(404, "no-such-account", "No such account", detail, null, index);
     }
 
-    HttpResponse response() {
+    /** Returns the body of the response. */
+    public ObjectNode json() {
         ObjectNode body = Json.object()
                 .put("type", TYPE + code)
                 .put("title", title)
@@ -87,10 +91,19 @@ public record Problem(
         if (index != null) {
             body.put("index", index);
         }
+        return body;
+    }
+
+    HttpResponse response() {
         HttpResponse response = HttpResponse.create()
                 .withStatus(status)
-                .withEntity(CONTENT_TYPE, Json.text(body).getBytes(StandardCharsets.UTF_8));
+                .withEntity(CONTENT_TYPE, Json.text(json()).getBytes(StandardCharsets.UTF_8));
         return status == 429 ? response.addHeader(RawHeader.create("Retry-After", "1")) : response;
+    }
+
+    /** Gives a problem the status 200; see {@link PageFiles#STATUS_IN_BODY}. Other responses are unchanged. */
+    static HttpResponse withStatusInBody(HttpResponse response) {
+        return response.entity().getContentType().equals(CONTENT_TYPE) ? response.withStatus(200) : response;
     }
 
     /** Carries a problem out of a parser as an exception. */

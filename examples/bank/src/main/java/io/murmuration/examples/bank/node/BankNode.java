@@ -5,19 +5,23 @@ import io.murmuration.Group;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
+import io.murmuration.bootstrap.admin.ConsoleRoutes;
 import io.murmuration.examples.bank.fleet.FleetException;
 import io.murmuration.examples.bank.fleet.NodeSpec;
 import io.murmuration.examples.bank.fleet.Ports;
 import io.murmuration.examples.bank.http.BankServer;
 import io.murmuration.examples.bank.http.OriginGuard;
+import io.murmuration.examples.bank.http.PageRoutes;
 import io.murmuration.examples.bank.ledger.Ledger;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.jspecify.annotations.Nullable;
 
 /** A node of the bank: a Murmuration node with one group, {@code bank}, and the HTTP interface to it. */
 public final class BankNode {
@@ -37,10 +41,12 @@ public final class BankNode {
      *     is enough for other nodes
      * @param dir the data directory; the node uses the subdirectory of its name
      * @param origins the origins that may write, besides the node's own
+     * @param launcher the page of the {@code bank up} that started this node, or null
      * @return the running node, with its HTTP port bound
      * @throws FleetException if a port is taken or the directory cannot be used
      */
-    public static BankNode start(NodeSpec self, List<String> members, Path dir, List<String> origins) {
+    public static BankNode start(
+            NodeSpec self, List<String> members, Path dir, List<String> origins, @Nullable URI launcher) {
         Ports.requireFree(List.of(self));
         Path data = dir.resolve(self.id());
         try {
@@ -51,14 +57,11 @@ public final class BankNode {
         }
         MurmurationNode node = MurmurationNode.start(config(self, members, data));
         Replica<Ledger> bank = node.start(Group.of(GROUP, Ledger.machine()));
+        OriginGuard guard = new OriginGuard(self.host(), origins);
+        PageRoutes page = new PageRoutes(ConsoleRoutes.of(node).group(GROUP), launcher, self.httpPort());
         try {
             BankServer server = BankServer.bind(
-                            node.system(),
-                            bank,
-                            self.host(),
-                            self.httpPort(),
-                            new DiskUse(data),
-                            new OriginGuard(self.host(), origins))
+                            node.system(), bank, self.host(), self.httpPort(), new DiskUse(data), guard, page)
                     .toCompletableFuture()
                     .join();
             CoordinatedShutdown.get(node.system())

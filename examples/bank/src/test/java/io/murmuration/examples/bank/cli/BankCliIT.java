@@ -7,11 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.examples.bank.fleet.ProcessRef;
 import io.murmuration.examples.bank.fleet.RunFile;
-import io.murmuration.testkit.jvm.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,14 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class BankCliIT {
     private static final int NODES = 3;
-    private static final int NODES_MAX = 5;
     private static final Duration UP_WITHIN = Duration.ofSeconds(90);
     private static final Duration GONE_WITHIN = Duration.ofSeconds(15);
 
     @TempDir
     private Path dir;
 
-    private final List<String> ports = ports();
+    private final Launches launches = new Launches();
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     /** The bit for signal 2 in the kernel's signal masks. */
@@ -71,6 +68,7 @@ class BankCliIT {
                 .isTrue();
         assertThat(before).allSatisfy(process -> assertThat(process.find()).isEmpty());
         up();
+        assertThat(cutNodes()).as("a new launcher starts healed").containsExactly(false, false, false);
         assertThat(answer("balance", "alice").get("balance").asLong()).isEqualTo(370);
         diesWithItsLauncher();
     }
@@ -102,7 +100,27 @@ class BankCliIT {
         assertThat(run("pause", "n2")).isZero();
         assertThat(answer("balance", "alice").get("balance").asLong()).isEqualTo(370);
         assertThat(run("resume", "n2")).isZero();
+        cuts();
         assertThat(run("pause", "n3")).isZero();
+    }
+
+    private void cuts() throws Exception {
+        assertThat(run("cut", "n1")).isZero();
+        assertThat(run("cut", "n2")).isZero();
+        assertThat(cutNodes()).containsExactly(true, true, false);
+        assertThat(run("total", "--timeout", "1s")).as("there is no quorum").isEqualTo(Exit.REJECTED);
+        assertThat(run("heal", "n1")).isZero();
+        assertThat(answer("total", "--timeout", "1m").get("total").asLong()).isEqualTo(450);
+        assertThat(run("status")).isZero();
+        assertThat(out.toString()).contains("n2 is cut off").doesNotContain("n1 is cut off");
+        assertThat(run("heal")).isZero();
+        assertThat(cutNodes()).containsExactly(false, false, false);
+        assertThat(run("cut", "n1")).isZero();
+    }
+
+    private List<Boolean> cutNodes() throws Exception {
+        JsonNode views = await().atMost(UP_WITHIN).until(() -> answer("status"), all -> all.size() == NODES);
+        return views.findValues("cut").stream().map(JsonNode::asBoolean).toList();
     }
 
     private void diesWithItsLauncher() throws Exception {
@@ -131,13 +149,17 @@ class BankCliIT {
         Path temporary = Files.createDirectory(dir.resolve("temporary"));
         Path file = dir.resolve("payments.csv");
         Files.writeString(file, "p1,,bob,50\n");
-        Path log = launch(List.of("-Djava.io.tmpdir=" + temporary), List.of("demo", "--file", file.toString()));
-        await().atMost(UP_WITHIN).until(() -> read(log).contains("Starting 5 nodes"));
+        Path log = dir.resolve("launcher.log");
+        launcher = launches.start(
+                List.of("-Djava.io.tmpdir=" + temporary), List.of("demo", "--file", file.toString()), log);
+        await().atMost(UP_WITHIN).until(() -> Launches.read(log).contains("Starting 5 nodes"));
         assertThat(temporary).isNotEmptyDirectory();
 
         interrupt();
 
-        assertThat(launcher.waitFor(20, TimeUnit.SECONDS)).as(read(log)).isTrue();
+        assertThat(launcher.waitFor(20, TimeUnit.SECONDS))
+                .as(Launches.read(log))
+                .isTrue();
         assertThat(temporary).isEmptyDirectory();
     }
 
@@ -163,48 +185,7 @@ class BankCliIT {
     }
 
     private void up() throws IOException {
-        Path log = launch(List.of(), List.of("up", "--nodes", Integer.toString(NODES), "--dir", dir.toString()));
-        await().atMost(UP_WITHIN).until(() -> read(log).contains("is the leader.") || !launcher.isAlive());
-        assertThat(launcher.isAlive()).as(read(log)).isTrue();
-    }
-
-    private Path launch(List<String> options, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1"));
-        command.addAll(options);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), BankMain.class.getName()));
-        command.addAll(arguments);
-        command.addAll(ports);
-        Path log = dir.resolve("launcher.log");
-        Files.deleteIfExists(log);
-        launcher = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        return log;
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Three blocks of consecutive ports. Node i listens on a block's first port plus i - 1. */
-    private static List<String> ports() {
-        List<String> options = new ArrayList<>();
-        for (String option : List.of("--http-port", "--remoting-port", "--management-port")) {
-            List<Integer> block = FreePorts.take(NODES_MAX);
-            while (block.get(NODES_MAX - 1) - block.get(0) != NODES_MAX - 1) {
-                block = FreePorts.take(NODES_MAX);
-            }
-            options.addAll(List.of(option, Integer.toString(block.get(0))));
-        }
-        return options;
+        launcher = launches.up(NODES, dir, dir.resolve("launcher.log"));
     }
 
     private JsonNode answer(String... arguments) throws Exception {

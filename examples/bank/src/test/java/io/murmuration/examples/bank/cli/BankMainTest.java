@@ -2,10 +2,16 @@ package io.murmuration.examples.bank.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.examples.bank.fleet.JavaCommand;
+import io.murmuration.examples.bank.fleet.ProcessRef;
+import io.murmuration.testkit.jvm.FreePorts;
+import io.murmuration.testkit.jvm.JvmNetwork;
+import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +45,7 @@ class BankMainTest {
                 "node --id n1 --origin bank.example | is not an origin",
                 "load | FILE",
                 "load x --in-flight 0 | --in-flight",
+                "cut | NODE",
                 "kill | NODE"
             })
     void wrongUsageIsExitCodeTwoAndSaysWhy(String arguments, String why) {
@@ -71,7 +78,40 @@ class BankMainTest {
     void noBankInTheFolderIsAClearError(@TempDir Path dir) {
         assertThat(run("kill", "n1", "--dir", dir.toString())).isEqualTo(Exit.REJECTED);
         assertThat(run("restart", "n1", "--dir", dir.toString())).isEqualTo(Exit.REJECTED);
-        assertThat(err.toString()).contains("No bank is running in").contains("bank up");
+        assertThat(run("cut", "n1", "--dir", dir.toString())).isEqualTo(Exit.REJECTED);
+        assertThat(run("heal", "--dir", dir.toString())).isEqualTo(Exit.REJECTED);
+        assertThat(err.toString().lines())
+                .hasSize(4)
+                .allSatisfy(line -> assertThat(line).contains("No bank is running in", "bank up"));
+        assertThat(dir).isEmptyDirectory();
+    }
+
+    @Test
+    void theNodesOfAnOlderLauncherHaveAStatusButCannotBeCutOff(@TempDir Path dir) throws Exception {
+        ProcessRef launcher = ProcessRef.of(ProcessHandle.current());
+        Files.writeString(dir.resolve("bank.json"), """
+                {"launcher": {"pid": %d, "startMillis": %d},
+                 "nodes": [{"id": "n1", "host": "127.0.0.1", "httpPort": %d, "remotingPort": 2, "managementPort": 3}]}
+                """.formatted(
+                launcher.pid(), launcher.startMillis(), FreePorts.take(1).get(0)));
+
+        assertThat(run("status", "--dir", dir.toString())).isEqualTo(Exit.REJECTED);
+        assertThat(out.toString()).contains("n1    is not running");
+        assertThat(run("cut", "n1", "--dir", dir.toString())).isEqualTo(Exit.REJECTED);
+        assertThat(err.toString()).contains("cannot be cut off", "bank up");
+    }
+
+    @Test
+    void theNodesDoNotGetTheTestKit() {
+        String testKit = Path.of(JvmNetwork.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation()
+                        .getPath())
+                .toString();
+        JavaCommand command = JavaCommand.likeThisOne().withClassPath("bank.jar" + File.pathSeparator + testKit);
+
+        assertThat(command.withoutTestKit().classPath()).isEqualTo("bank.jar");
     }
 
     @Test

@@ -111,8 +111,18 @@ class BankClientTest {
     }
 
     @Test
+    void aFaultyNodeIsAvoidedEvenIfTheOthersHaveJustFailed() {
+        URI faulty = URI.create("http://127.0.0.1:1");
+        Targets targets = new Targets(List.of(faulty, url()), faulty::equals);
+
+        targets.gave(targets.take(), false);
+
+        assertThat(List.of(targets.take(), targets.take(), targets.take())).containsOnly(1);
+    }
+
+    @Test
     void givesANodeThatHangsItsShareAndNoMore() {
-        Targets targets = new Targets(List.of(url(), url(), url()));
+        Targets targets = new Targets(List.of(url(), url(), url()), url -> false);
         int[] taken = new int[3];
         for (int i = 0; i < 30; i++) {
             int target = targets.take();

@@ -35,6 +35,8 @@ class OpenApiTest {
         "get, /total",
         "get, /events",
         "get, /explain",
+        "get, /murmuration/groups/bank/view",
+        "get, /murmuration/groups/bank/views",
         "get, /openapi.yaml",
         "get, /"
     })
@@ -44,7 +46,7 @@ class OpenApiTest {
 
     @Test
     void describesNothingElse() {
-        assertThat(operations().values().stream().mapToInt(Set::size).sum()).isEqualTo(11);
+        assertThat(operations().values().stream().mapToInt(Set::size).sum()).isEqualTo(13);
     }
 
     @ParameterizedTest
