@@ -102,6 +102,11 @@ final class MachineModel<S> implements Model<S> {
     }
 
     @Override
+    public String key(Operation operation) {
+        return "state";
+    }
+
+    @Override
     public boolean readsOnly(Operation operation) {
         return operation.op().equals(READ);
     }
