@@ -25,7 +25,7 @@ final class FeatureActivation {
     /** For how many election timeouts a new leader expects announcements. */
     static final long ANNOUNCE_TIMEOUTS = 4;
 
-    /** After this many incomplete rounds, silent members are not asked again until they announce again. */
+    /** A member that is silent for this many rounds is not asked again until it announces again. */
     static final int ROUNDS_MAX = 5;
 
     /** The sequence number of a request outside the rounds. Its response counts only as an announcement. */
@@ -42,9 +42,9 @@ final class FeatureActivation {
     private final Map<Peer, Support> announced = new HashMap<>();
     private final Map<Peer, Support> confirmed = new HashMap<>();
     private final Set<Peer> askedForVersion = new HashSet<>();
+    private final Map<Peer, Integer> silentRounds = new HashMap<>();
     private long round;
     private long roundEnds = Deadline.NEVER;
-    private int incompleteRounds;
     /** The configuration index for which announcements are missing or too low. Keeps {@link #step} off the hot path. */
     private long blockedAt = NOT_BLOCKED;
 
@@ -60,10 +60,8 @@ final class FeatureActivation {
 
     void announced(Peer peer, Support support, long now) {
         announced.put(peer, support);
-        if (!confirmed.containsKey(peer)) {
-            // It may have missed the current round, and will not announce again while the group is quiescent.
-            incompleteRounds = 0;
-        }
+        // It may have missed the current round, and will not announce again while the group is quiescent.
+        silentRounds.remove(peer);
         blockedAt = NOT_BLOCKED;
         step(now);
     }
@@ -183,9 +181,11 @@ final class FeatureActivation {
 
     private void endIncompleteRound() {
         roundEnds = Deadline.NEVER;
-        if (++incompleteRounds % ROUNDS_MAX == 0) {
-            announced.keySet().retainAll(confirmed.keySet());
-        }
+        announced
+                .keySet()
+                .removeIf(peer ->
+                        !confirmed.containsKey(peer) && silentRounds.merge(peer, 1, Integer::sum) >= ROUNDS_MAX);
+        silentRounds.keySet().retainAll(announced.keySet());
     }
 
     /** What all members allow, this one included. */

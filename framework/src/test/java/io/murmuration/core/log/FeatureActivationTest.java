@@ -208,6 +208,21 @@ class FeatureActivationTest {
     }
 
     @Test
+    void stopsWaitingForASilentMemberWhileAnotherKeepsAnnouncing() {
+        ReplicatedLog log = leader(THREE, 1);
+        announce(log, "a", UPGRADED, 0);
+        announce(log, "b", UPGRADED, 0);
+        int rounds = 2 * FeatureActivation.ROUNDS_MAX;
+        for (int round = 1; round <= rounds; round++) {
+            log.wake(round * T);
+            announce(log, "a", UPGRADED, round * T);
+            confirm(log, "a", round + 1, 1, round * T);
+        }
+
+        assertThat(refusals(log, TAGGED, rounds * T)).containsExactly(Refusal.UNKNOWN_TYPE);
+    }
+
+    @Test
     void aNewLeaderHasATaggedCommandRetriedWhileItExpectsAnnouncements() {
         ReplicatedLog log = leader(THREE, 1);
 
