@@ -409,6 +409,11 @@ final class Leader {
         replication.pulled(peer, snapshot, now);
     }
 
+    /** This node has a new snapshot. */
+    void offerAgain(long now) {
+        replication.offerAgain(now);
+    }
+
     /** The index after which a follower still needs the entries. */
     long pin(long now) {
         return replication.pin(now);

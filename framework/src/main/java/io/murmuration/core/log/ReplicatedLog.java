@@ -258,6 +258,9 @@ public final class ReplicatedLog {
     public List<Effect> compact(Held snapshot, long now) {
         state.prefix().hold(snapshot);
         state.prefix().trim(pin(now), now);
+        if (leader != null) {
+            leader.offerAgain(now);
+        }
         return state.takeEffects();
     }
 

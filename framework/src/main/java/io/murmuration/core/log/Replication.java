@@ -287,6 +287,15 @@ final class Replication {
         }
     }
 
+    /** Offers a new snapshot at once, because the one offered before can no longer be pulled. */
+    void offerAgain(long now) {
+        for (Progress progress : followers.values()) {
+            if (progress.state() == Progress.State.SNAPSHOTTING) {
+                offer(progress, EntryId.NONE, now);
+            }
+        }
+    }
+
     /** The index that compaction must not pass, because a follower needs the entries after it. */
     long pin(long now) {
         long pin = CompactedPrefix.NO_PIN;

@@ -266,6 +266,15 @@ class LogSnapshotTest {
     }
 
     @Test
+    void aSnapshotThatReplacesTheOfferedOneIsOfferedAtOnce() {
+        ReplicatedLog log = leaderThatDropped(3);
+        offer(mismatch(log, "a", EntryId.NONE, 0));
+        commitAll(log);
+
+        assertThat(offer(log.compact(held(5, 1), 1)).snapshot()).isEqualTo(held(5, 1));
+    }
+
+    @Test
     void whoDoesNotPullHoldsUpNothingHoweverOftenItSpeaks() {
         ReplicatedLog log = leaderThatDropped(3);
         mismatch(log, "a", EntryId.NONE, 0);

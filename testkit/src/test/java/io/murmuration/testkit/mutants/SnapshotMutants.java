@@ -25,6 +25,10 @@ final class SnapshotMutants {
                                         + " out.emit(new Effect.Compact(new Held(new SnapshotId(self, last.index(),"
                                         + " checksum), last, bytes.size())));")
                         .caughtBy("SNAPSHOT_FIRST"),
+                Mutant.of("a new snapshot is offered late", "§7", "each offered snapshot is gone before it is pulled")
+                        .patch("core/log/ReplicatedLog.java", "leader.offerAgain(now);", "")
+                        .caughtByUnitTest("io.murmuration.core.log.LogSnapshotTest"
+                                + "#aSnapshotThatReplacesTheOfferedOneIsOfferedAtOnce"),
                 Mutant.of(
                                 "snapshot installed before it is saved",
                                 "snapshots",

@@ -29,6 +29,13 @@ final class UpgradeMutants {
                                 ".filter(peer -> !peer.equals(state.self()))",
                                 ".filter(peer -> !peer.equals(state.self()) && state.members().votes(peer))")
                         .caughtByUnitTest("io.murmuration.core.log.FeatureActivationTest#waitsForLearnersToo"),
+                Mutant.of(
+                                "any member's announcement prolongs the wait",
+                                "feature levels",
+                                "commands are refused while a member is down")
+                        .patch(ACTIVATION, "silentRounds.remove(peer);", "silentRounds.clear();")
+                        .caughtByUnitTest("io.murmuration.core.log.FeatureActivationTest"
+                                + "#stopsWaitingForASilentMemberWhileAnotherKeepsAnnouncing"),
                 Mutant.of("a late confirmation counts", "feature levels", "a member that was rolled back is locked out")
                         .patch(ACTIVATION, "if (answer.sequence() == round) {", "if (answer.sequence() <= round) {")
                         .caughtByUnitTest(
