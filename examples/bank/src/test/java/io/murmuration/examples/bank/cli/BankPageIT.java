@@ -153,18 +153,21 @@ class BankPageIT {
     }
 
     /** Paused nodes accept the request and never answer. They may execute it when they resume. */
-    private void retriesAnUnknownOutcome() {
+    private void retriesAnUnknownOutcome() throws InterruptedException {
         NODES.forEach(node -> inject(node, "pause"));
         pay("Transfer", "1.07", "alice", "bob");
         browser.awaitText(RESULT, "is unknown");
         assertThat(browser.texts(RESULT).get(0)).contains("n1 is paused, n2 is paused, n3 is paused");
         browser.screenshot("6-outcome-unknown");
 
+        String key = (String) browser.evaluate("JSON.parse(sessionStorage['bank-pending-payment']).key");
         browser.reload();
 
         browser.awaitText(RESULT, "transfer of 1.07 from alice to bob is unknown");
         NODES.forEach(node -> inject(node, "resume"));
         awaitAgreement();
+        // Makes sure that the first attempt took effect, which is the case in which a new key would pay twice.
+        send(Call.payment("alice", "bob", 107, key));
         awaitOutcome("bob has 11.36");
     }
 
@@ -188,11 +191,8 @@ class BankPageIT {
     }
 
     private void pagesThroughTheAccounts() throws InterruptedException {
-        try (BankClient client = new BankClient(List.of(first.url()), Duration.ofSeconds(10))) {
-            for (int i = 0; i < 10; i++) {
-                assertThat(client.send(Call.open("a" + i), Duration.ofMinutes(1)))
-                        .isInstanceOf(Reply.Answered.class);
-            }
+        for (int i = 0; i < 10; i++) {
+            send(Call.open("a" + i));
         }
         browser.press("#first");
         browser.awaitElement("[data-account=a9]:last-child");
@@ -200,6 +200,15 @@ class BankPageIT {
         browser.awaitElement("[data-account=alice]:first-child");
         browser.press("#previous");
         browser.awaitElement("[data-account=a0]:first-child");
+    }
+
+    private void send(Call call) throws InterruptedException {
+        try (BankClient client = new BankClient(List.of(first.url()), Duration.ofSeconds(10))) {
+            assertThat(client.send(call, Duration.ofMinutes(1)))
+                    .isInstanceOfSatisfying(
+                            Reply.Answered.class,
+                            answer -> assertThat(answer.carriedOut()).isTrue());
+        }
     }
 
     private void startLoad() {

@@ -117,8 +117,12 @@ final class Browser implements AutoCloseable {
                 .stream().map(String::valueOf).toList();
     }
 
+    Object evaluate(String expression) {
+        return driver.executeScript("return " + expression);
+    }
+
     boolean scrollsSideways() {
-        return (Boolean) driver.executeScript("return document.documentElement.scrollWidth > innerWidth");
+        return (Boolean) evaluate("document.documentElement.scrollWidth > innerWidth");
     }
 
     void awaitElement(String selector) {
