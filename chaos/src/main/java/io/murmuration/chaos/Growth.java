@@ -17,10 +17,11 @@ record Growth(String process, Kind kind, int samples, long spanMillis, long earl
     static final Duration WARM_UP = Duration.ofMinutes(1);
 
     static final Duration INTERVAL = Duration.ofSeconds(20);
-    static final int SAMPLES_MIN = 9;
+    static final int SAMPLES_MIN = 15;
 
     enum Kind {
-        THREADS("threads", 4),
+        /** Idle pool threads come and go, which moves single samples by about five either way. */
+        THREADS("threads", 6),
         DESCRIPTORS("descriptors", 4),
         HEAP("live heap", 3 << 20);
 

@@ -49,9 +49,9 @@ final class FindingsTest {
 
     @Test
     void aSlowLeakOfEachResourceIsAViolation() {
-        assertThat(judge(i -> sample(i, 30 + i / 6, 90 + i / 6, 30 * MIB + i * MIB / 10)))
+        assertThat(judge(i -> sample(i, 30 + i / 4, 90 + i / 6, 30 * MIB + i * MIB / 10)))
                 .isEqualTo(Outcome.VIOLATED);
-        assertThat(findings.explanation()).contains("n2.4: threads 32, 35, 38", "descriptors", "live heap");
+        assertThat(findings.explanation()).contains("n2.4: threads 33, 37, 42", "descriptors", "live heap");
     }
 
     @Test

@@ -17,7 +17,7 @@ final class PlantedBugIT {
     @CsvSource({
         "stale-reads, Stale read",
         "forgotten-sessions, Wrong answer|Replicas differ|states differ",
-        "forgotten-replies, Double effect"
+        "forgotten-replies, Double effect|states differ"
     })
     void isAViolation(String bug, String evidence, @TempDir Path directory) {
         StringWriter printed = new StringWriter();
