@@ -6,7 +6,7 @@
       : ["membership", "wipe", "snapshot"].includes(kind) ? "data" : "network";
   const seconds = timeline.commands.map((_, second) => second + 0.5);
   const end = Math.max(1, seconds.length, ...faults.map(fault => fault.to));
-  const LABELS = 76;
+  const LABELS = 90;
   const charts = [];
 
   // Labels stand upright above their bands, as long as they do not overlap.
