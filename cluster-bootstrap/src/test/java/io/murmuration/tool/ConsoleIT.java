@@ -43,8 +43,9 @@ final class ConsoleIT {
 
     @Test
     void showsWhatEachNodeKnows() throws IOException {
-        try (Browser opened = new Browser(root.resolve("profile"));
-                AdminNodes started = new AdminNodes(root, "n1,n2,n3")) {
+        // The browser closes first, so that its last processes have left the profile when the directory is deleted.
+        try (AdminNodes started = new AdminNodes(root, "n1,n2,n3");
+                Browser opened = new Browser(root.resolve("profile"))) {
             browser = opened;
             nodes = started;
             start("n2");
@@ -83,8 +84,8 @@ final class ConsoleIT {
         eventually(() -> {
             assertThat(browser.texts(ROWS)).containsExactly("zebra", "apples", "mail");
             assertThat(text(VERDICT)).startsWith("1 of 3 groups on n1 is unhealthy.");
+            assertThat(text("[data-group=zebra] .reason")).contains("n2");
         });
-        assertThat(text("[data-group=zebra] .reason")).contains("n2");
     }
 
     private void opensAGroupFromTheKeyboard() {
@@ -97,8 +98,11 @@ final class ConsoleIT {
 
         // The refresh has left the focus on the link.
         browser.press(Keys.ENTER);
-        eventually(() -> assertThat(text(VERDICT)).matches("n\\d leads in term \\d+ and all 3 nodes agree.*"));
-        assertThat(browser.texts("[data-stale=false][data-disagrees=false] h3")).containsExactly("n1", "n2", "n3");
+        eventually(() -> {
+            assertThat(text(VERDICT)).matches("n\\d leads in term \\d+ and all 3 nodes agree.*");
+            assertThat(browser.texts("[data-stale=false][data-disagrees=false] h3"))
+                    .containsExactly("n1", "n2", "n3");
+        });
         assertThat(browser.texts(".timeline [data-kind=leader] strong"))
                 .isNotEmpty()
                 .doesNotHaveDuplicates();
@@ -151,9 +155,10 @@ final class ConsoleIT {
         browser.press("g999");
         assertThat(browser.texts(ROWS)).containsExactly("g999");
         browser.press(Keys.ESCAPE);
-        browser.run("document.querySelector('footer button').click(); window.fetch = realFetch");
+        browser.run("document.querySelector('footer button').click()");
         assertThat(browser.texts(ROWS)).hasSize(1000);
         assertFits();
+        browser.run("window.fetch = realFetch");
     }
 
     private void outlivesTheNodeThatServesIt() {
