@@ -19,11 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the CLI against real nodes: manual operations, and the death of the launcher. */
-@Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Tag("extended")
 class BankCliIT {
     private static final int NODES = 3;

@@ -132,8 +132,7 @@ class BankPageIT {
         inject(node, "cut");
 
         browser.awaitText(card(node) + "[data-stale=false][data-disagrees=true] .differences", "Its log");
-        browser.awaitElement(card(node) + "[data-leader=''] .finding");
-        assertThat(browser.texts(card(node) + " .finding")).anyMatch(why -> why.contains("leader"));
+        browser.awaitText(card(node) + "[data-leader=''] .finding", "leader");
         String others = CURRENT + "[data-role=leader]";
         browser.awaitThat(
                 "the others are ahead", () -> number(others, "data-commit") > number(card(node), "data-commit") + 50);
