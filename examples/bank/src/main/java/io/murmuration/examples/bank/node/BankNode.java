@@ -33,6 +33,11 @@ public final class BankNode {
         this.node = node;
     }
 
+    /** Starts the node of this process, without a launcher or further origins. */
+    public static BankNode start(NodeSpec self, List<String> members, Path dir) {
+        return start(self, members, dir, List.of(), null);
+    }
+
     /**
      * Starts the node of this process.
      *
