@@ -163,7 +163,7 @@ final class Injector {
         cut(fault, targets.first(), targets.last(), () -> network.partition(side));
         long commit = highestCommit(side);
         hold(step);
-        // Unlike the ping, this also covers links. A side that restarts learns its commit index anew.
+        // Unlike the ping, this also covers links. A side that restarts relearns its commit index.
         if (step.inner() == null) {
             fault.confirm(highestCommit(side) <= commit, "that side committed nothing");
         }

@@ -76,16 +76,16 @@ final class NodeView {
     }
 
     /** Describes the node to a viewer whose request began at {@code since}, from {@code System.nanoTime}. */
-    synchronized ObjectNode document(String asker, long since) {
+    synchronized ObjectNode document(String requester, long since) {
         long age = System.nanoTime() - viewedAt;
         ObjectNode json = Documents.object()
                 .put("node", node)
                 .put("ageMillis", view == null ? null : Long.valueOf(TimeUnit.NANOSECONDS.toMillis(age)))
-                .put("error", error(asker, since, age));
+                .put("error", error(requester, since, age));
         return json.set("view", view);
     }
 
-    private @Nullable String error(String asker, long since, long age) {
+    private @Nullable String error(String requester, long since, long age) {
         if (failure instanceof ApiException refusal) {
             return refusal.getMessage();
         }
@@ -94,9 +94,9 @@ final class NodeView {
                 && (since - viewedAt <= SHARED_NANOS || (age < STALLED_NANOS && isStalled(view)))) {
             return null;
         }
-        return node.equals(asker)
+        return node.equals(requester)
                 ? "The replica on " + node + " has not answered in time: it is stalled, or the CPU is overloaded."
-                : node + " does not answer " + asker + ": it is down, paused or unreachable, or it runs a release"
+                : node + " does not answer " + requester + ": it is down, paused or unreachable, or it runs a release"
                         + " without the console.";
     }
 

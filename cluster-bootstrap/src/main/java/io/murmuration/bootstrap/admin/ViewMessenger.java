@@ -46,7 +46,7 @@ final class ViewMessenger extends AbstractActorWithTimers {
     /** This node serves the admin API below this URL. */
     record ServesAt(String url) {}
 
-    private record Viewed(ActorRef asker, ObjectNode answer) {}
+    private record Viewed(ActorRef requester, ObjectNode answer) {}
 
     private record Tick() {}
 
@@ -122,7 +122,7 @@ final class ViewMessenger extends AbstractActorWithTimers {
             return;
         }
         viewing++;
-        ActorRef asker = getSender();
+        ActorRef requester = getSender();
         ActorRef self = getSelf();
         ObjectNode answer = message("answer").put("id", id);
         CompletableFuture.completedStage(group).thenCompose(local::view).whenComplete((view, failure) -> {
@@ -131,13 +131,13 @@ final class ViewMessenger extends AbstractActorWithTimers {
             } else {
                 answer.put("error", ApiException.of(failure).getMessage());
             }
-            self.tell(new Viewed(asker, answer), self);
+            self.tell(new Viewed(requester, answer), self);
         });
     }
 
     private void onViewed(Viewed viewed) {
         viewing--;
-        viewed.asker().tell(viewed.answer().toString(), getSelf());
+        viewed.requester().tell(viewed.answer().toString(), getSelf());
     }
 
     private void onAnswer(String node, JsonNode answer) {
