@@ -7,6 +7,8 @@
     </encoder>
   </appender>
   <logger name="org.apache.pekko" level="ERROR"/>
+  <!-- Names the cause of a quarantine. -->
+  <logger name="org.apache.pekko.remote.artery.Association" level="WARN"/>
   <root level="INFO">
     <appender-ref ref="CONSOLE"/>
   </root>
