@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 final class LostMajorityTest {
     @Test
+    @Timeout(180) // It starts several nodes and waits for their deadlines.
     void replacePointsToRecoverEvenIfTheFirstUrlIsTheEmptyNode(@TempDir Path root) throws IOException {
         try (AdminNodes nodes = new AdminNodes(root, "n1,n2")) {
             List.of("n1", "n2").forEach(name -> nodes.start(name).start(counter("sums")));
