@@ -95,7 +95,7 @@ final class RecoveryChecker {
         compare(1);
         simulation.holdAppends(false);
         if (simulation.managed() && group.checker().managed().isActive()) {
-            new IdleGroupChecker(simulation, group, healthy()).demand();
+            new IdleGroupChecker(simulation, group, awaitHealthy()).demand();
         }
         if (members().featureLevel() >= FeatureLevel.LINEAGE) {
             await(this::removedNodesKnow, "a removed node does not report its removal");
@@ -111,9 +111,10 @@ final class RecoveryChecker {
 
     /** Submits a command and a read on each member, and a command on each other node, and checks the outcomes. */
     private void lastCalls(Predicate<SimCall> expected) {
+        List<SimNode> members = awaitHealthy();
         List<SimCall> history = group.clients().history();
         int before = history.size();
-        group.clients().lastCalls(healthy());
+        group.clients().lastCalls(members);
         group.clients().lastCommands(nonMembers());
         await(() -> group.clients().open() == 0, "calls are still in flight");
         for (SimCall call : history.subList(before, history.size())) {
@@ -131,8 +132,7 @@ final class RecoveryChecker {
         for (int tries = 1; comparisons != null; tries++) {
             // A gateway learns the group's id shortly after its replica has started.
             simulation.runUntil(simulation.now() + timeout);
-            await(() -> !healthy().isEmpty(), "there is no leader");
-            List<SimNode> members = healthy();
+            List<SimNode> members = awaitHealthy();
             List<HashCollector.Result> results = new ArrayList<>();
             comparisons.start(members.get(members.size() - 1), (Simulation.RECOVERY - 2) * timeout, results::add);
             await(() -> !results.isEmpty(), "a comparison of states is still in flight");
@@ -190,7 +190,7 @@ final class RecoveryChecker {
                 boolean votes =
                         members().voters().stream().anyMatch(peer -> peer.node().equals(node.name()));
                 Order order = votes ? new Order.ReplaceMember(node.name()) : new Order.AddMembers(List.of(node.name()));
-                group.operators().give(healthy().get(0), order, Simulation.RECOVERY - 2);
+                group.operators().give(awaitHealthy().get(0), order, Simulation.RECOVERY - 2);
                 await(() -> group.operators().open() == 0, "an admin request is still in flight");
                 SimCall ended = Objects.requireNonNull(group.operators().last());
                 require(
@@ -233,6 +233,12 @@ final class RecoveryChecker {
                 .toList();
     }
 
+    /** Waits for a leader first: none is known during a leadership transfer, and a check of no members would pass. */
+    private List<SimNode> awaitHealthy() {
+        await(() -> !healthy().isEmpty(), "there is no leader");
+        return healthy();
+    }
+
     /** Returns the non-members whose disks are not corrupt. They forward commands to the members. */
     private List<SimNode> nonMembers() {
         List<SimNode> healthy = healthy();
@@ -244,10 +250,11 @@ final class RecoveryChecker {
     /** Whether every healthy member has applied the longest log. */
     private boolean caughtUp() {
         long highest = healthy().stream().mapToLong(RecoveryChecker::last).max().orElse(0);
-        return healthy().stream().allMatch(node -> {
-            Machine<?> machine = node.machine();
-            return machine != null && machine.applied().index() == highest;
-        });
+        return !healthy().isEmpty()
+                && healthy().stream().allMatch(node -> {
+                    Machine<?> machine = node.machine();
+                    return machine != null && machine.applied().index() == highest;
+                });
     }
 
     private static long last(SimNode node) {
