@@ -7,6 +7,7 @@ import io.murmuration.actor.dispatch.ActorNames;
 import io.murmuration.actor.dispatch.ElasticPool;
 import io.murmuration.actor.gateway.GatewayHandle;
 import io.murmuration.actor.group.TombstoneActor;
+import io.murmuration.actor.transport.ArteryStreamSweeper;
 import io.murmuration.actor.transport.ArteryWatchdog;
 import io.murmuration.actor.transport.DeadLetterForwarder;
 import io.murmuration.actor.transport.GroupEndpoints;
@@ -154,6 +155,9 @@ final class NodeActor {
         if (listensOnTcp()
                 && ArteryWatchdog.isEnabled(context.getSystem().settings().config())) {
             Adapter.actorOf(context, ArteryWatchdog.props(links), ArteryWatchdog.NAME);
+        }
+        if (listensOnTcp()) {
+            Adapter.actorOf(context, ArteryStreamSweeper.props(), ArteryStreamSweeper.NAME);
         }
         adaptToRefCompression();
         warnOfSharedThreads();
