@@ -23,6 +23,7 @@
     <module>bom</module>
     <module>framework</module>
     <module>persistence</module>
+    <module>sharding</module>
     <module>cluster-bootstrap</module>
     <module>testkit</module>
     <module>chaos</module>
@@ -321,6 +322,11 @@
       </dependency>
       <dependency>
         <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-sharding</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmuration</groupId>
         <artifactId>murmuration-persistence</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -521,7 +527,7 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <!-- The internal packages. -->
-            <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.core.*:io.murmuration.testkit.sim.*</excludePackageNames>
+            <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.core.*:io.murmuration.sharding.*:io.murmuration.testkit.sim.*</excludePackageNames>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <detectOfflineLinks>false</detectOfflineLinks>

@@ -25,6 +25,11 @@
       </dependency>
       <dependency>
         <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-sharding</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmuration</groupId>
         <artifactId>murmuration-persistence</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -20,6 +20,10 @@
       <artifactId>murmuration-framework</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-sharding</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-slf4j_${scala.binary.version}</artifactId>
     </dependency>

@@ -23,10 +23,10 @@ final class TidyTest {
 
     /** The modules that users call; an example's classes are an application of their own. */
     private static final List<String> LIBRARIES =
-            List.of("framework/", "persistence/", "cluster-bootstrap/", "testkit/", "chaos/");
+            List.of("framework/", "persistence/", "sharding/", "cluster-bootstrap/", "testkit/", "chaos/");
 
     /** Packages whose types are public only so that their neighbors can use them. */
-    private static final Pattern INTERNAL = Pattern.compile("/io/murmuration/(actor|testkit/sim/\\w+)/");
+    private static final Pattern INTERNAL = Pattern.compile("/io/murmuration/(actor|sharding/\\w+|testkit/sim/\\w+)/");
 
     private static final Pattern LINK = Pattern.compile("\\]\\(<?([^)\\s>]+)|^\\[[^\\]]+\\]: (\\S+)");
 

@@ -109,6 +109,7 @@ final class ArtifactsIT {
         "persistence, io/murmuration/persistence/MurmurationStorage",
         "cluster-bootstrap, io/murmuration/bootstrap/MurmurationNode",
         "testkit, io/murmuration/testkit/StateMachineTestKit",
+        "sharding, io/murmuration/sharding/Sharding",
         "chaos, io/murmuration/chaos/Chaos"
     })
     void comesWithSourcesAndJavadoc(String module, String type) throws IOException {
@@ -124,7 +125,14 @@ final class ArtifactsIT {
         assertThat(Project.STAGING.resolve("io/murmuration").toFile().list())
                 .extracting(name -> name.replace("murmuration-", ""))
                 .containsExactlyInAnyOrder(
-                        "parent", "bom", "framework", "persistence", "cluster-bootstrap", "testkit", "chaos");
+                        "parent",
+                        "bom",
+                        "framework",
+                        "persistence",
+                        "sharding",
+                        "cluster-bootstrap",
+                        "testkit",
+                        "chaos");
     }
 
     private String run(Class<?> program, List<Path> jars, int exitCode) throws Exception {

@@ -1,0 +1,290 @@
+package io.murmuration.sharding;
+
+import io.murmuration.DeliverySettings;
+import io.murmuration.EffectHandler;
+import io.murmuration.Group;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The definition of a sharded service: a state machine that runs once per shard, each time as a group of its own. It
+ * must be the same on all nodes. Immutable.
+ *
+ * <pre>{@code
+ * ShardedGroup.of("bank", Ledger.machine(), BankCommand.class, BankCommand::account, 12, 3)
+ *     .routing(BalanceOf.class, BalanceOf::account);
+ * }</pre>
+ *
+ * <p>A fold sends a command to another key by emitting it as an effect. Such an effect needs no handler: it is applied
+ * exactly once, on the shard of the command's key.
+ *
+ * @param <S> the type of one shard's state
+ * @since 0.1.0
+ */
+public final class ShardedGroup<S> {
+    /** The highest number of shards. */
+    public static final int SHARDS_MAX = 10_000;
+
+    /** The highest replication factor. */
+    public static final int REPLICAS_MAX = 9;
+
+    /** The version of the hash that maps keys to shards. A service keeps the one that it was created with. */
+    public static final int KEY_HASH_VERSION = 1;
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,48}");
+
+    private final Group<S> group;
+    private final Class<?> commands;
+    private final Map<Class<?>, Function<Object, String>> keys;
+    private final int shards;
+    private final int replicationFactor;
+    private final @Nullable String role;
+
+    private ShardedGroup(
+            Group<S> group,
+            Class<?> commands,
+            Map<Class<?>, Function<Object, String>> keys,
+            int shards,
+            int replicationFactor,
+            @Nullable String role) {
+        this.group = group;
+        this.commands = commands;
+        this.keys = Map.copyOf(keys);
+        this.shards = shards;
+        this.replicationFactor = replicationFactor;
+        this.role = role;
+    }
+
+    /**
+     * Defines a sharded service.
+     *
+     * @param name 1 to 48 letters, digits, hyphens and underscores
+     * @param machine the state machine of each shard, whose state holds all keys of that shard
+     * @param commands the sealed interface of all commands, as passed to {@code covering}
+     * @param key returns a command's key; it must be pure, and must never change for a command
+     * @param shards the number of shards, which is fixed when the service is created
+     * @param replicationFactor the number of replicas of each shard, which is fixed too
+     * @param <S> the type of one shard's state
+     * @param <C> the type of the commands
+     * @return the definition
+     * @throws IllegalArgumentException if a value is out of range, or the machine has a command of another type
+     */
+    public static <S, C> ShardedGroup<S> of(
+            String name,
+            StateMachine<S> machine,
+            Class<C> commands,
+            Function<? super C, String> key,
+            int shards,
+            int replicationFactor) {
+        require(
+                NAME.matcher(name).matches(),
+                "The service name \"" + name + "\" is invalid; use 1 to 48 letters, digits, hyphens and underscores.");
+        require(
+                shards >= 1 && shards <= SHARDS_MAX,
+                "The number of shards is " + shards + "; it must be 1 to " + SHARDS_MAX + ".");
+        require(
+                replicationFactor >= 1 && replicationFactor <= REPLICAS_MAX,
+                "The replication factor is " + replicationFactor + "; it must be 1 to " + REPLICAS_MAX + ".");
+        Objects.requireNonNull(key);
+        Map<Class<?>, Function<Object, String>> keys = new HashMap<>();
+        for (Class<?> type : machine.commands()) {
+            require(
+                    commands.isAssignableFrom(type),
+                    "The command " + type.getSimpleName() + " is not a " + commands.getSimpleName()
+                            + "; pass the sealed interface of all commands.");
+            keys.put(type, command -> key.apply(commands.cast(command)));
+        }
+        return new ShardedGroup<>(Group.of(name, machine), commands, keys, shards, replicationFactor, null);
+    }
+
+    /**
+     * Sets the key function of queries. A query without one can only be sent to {@linkplain ShardedService#queryAll all
+     * shards}.
+     *
+     * @param queries a query's class, or a sealed interface of several
+     * @param key returns a query's key
+     * @param <Q> the type of the queries
+     * @return a copy of this definition with the function
+     * @throws IllegalArgumentException if the machine answers no such query, or one of them has a key function already
+     */
+    public <Q> ShardedGroup<S> routing(Class<Q> queries, Function<? super Q, String> key) {
+        Objects.requireNonNull(key);
+        List<Class<?>> types =
+                machine().queries().stream().filter(queries::isAssignableFrom).toList();
+        require(
+                !types.isEmpty(),
+                "The state machine of " + name() + " answers no " + queries.getSimpleName() + "; add .answering("
+                        + queries.getSimpleName() + ".class, ...) to its builder.");
+        Map<Class<?>, Function<Object, String>> all = new HashMap<>(keys);
+        for (Class<?> type : types) {
+            require(
+                    all.put(type, query -> key.apply(queries.cast(query))) == null,
+                    type.getSimpleName() + " has a key function already; remove one of the two.");
+        }
+        return new ShardedGroup<>(group, commands, all, shards, replicationFactor, role);
+    }
+
+    /**
+     * Registers the handler of a type of effect, like {@link Group#handling}. A command that it returns is applied on
+     * the shard that emitted the effect.
+     *
+     * @param type an effect's class, or a sealed interface of several
+     * @param handler the handler
+     * @param <E> the type of the effects
+     * @return a copy of this definition with the handler
+     * @throws IllegalArgumentException as for {@link Group#handling}, or if one of the effects is a command
+     */
+    public <E> ShardedGroup<S> handling(Class<E> type, EffectHandler<? super E> handler) {
+        for (Class<?> sent : sentCommands()) {
+            require(
+                    !type.isAssignableFrom(sent),
+                    "The effect " + sent.getSimpleName() + " is a command, so it is sent to the shard of its key."
+                            + " Remove its handler.");
+        }
+        return new ShardedGroup<>(group.handling(type, handler), commands, keys, shards, replicationFactor, role);
+    }
+
+    /**
+     * Sets how each shard delivers its effects and the commands that its folds send.
+     *
+     * @param settings the timeout, backoff and concurrency
+     * @return a copy of this definition with the settings
+     */
+    public ShardedGroup<S> delivering(DeliverySettings settings) {
+        return new ShardedGroup<>(group.delivering(settings), commands, keys, shards, replicationFactor, role);
+    }
+
+    /**
+     * Places replicas only on nodes with a Pekko cluster role. Other nodes that start the service become its clients.
+     *
+     * @param clusterRole an entry of {@code pekko.cluster.roles}
+     * @return a copy of this definition with the role
+     */
+    public ShardedGroup<S> onRole(String clusterRole) {
+        require(!clusterRole.isBlank(), "The role is empty; pass an entry of pekko.cluster.roles.");
+        return new ShardedGroup<>(group, commands, keys, shards, replicationFactor, clusterRole);
+    }
+
+    /** {@return the service's name} */
+    public String name() {
+        return group.name();
+    }
+
+    /** {@return the state machine of each shard} */
+    public StateMachine<S> machine() {
+        return group.machine();
+    }
+
+    /** {@return the sealed interface of all commands} */
+    public Class<?> commands() {
+        return commands;
+    }
+
+    /** {@return the command types that the machine declares as effects, and so may send to other keys} */
+    public List<Class<?>> sentCommands() {
+        return machine().options().effects().stream()
+                .filter(machine().commands()::contains)
+                .toList();
+    }
+
+    /** {@return the effect handlers, by the type that each accepts} */
+    public Map<Class<?>, EffectHandler<?>> handlers() {
+        return group.handlers();
+    }
+
+    /** {@return the timeout, backoff and concurrency of effects} */
+    public DeliverySettings delivery() {
+        return group.delivery();
+    }
+
+    /** {@return the number of shards} */
+    public int shards() {
+        return shards;
+    }
+
+    /** {@return the number of replicas of each shard} */
+    public int replicationFactor() {
+        return replicationFactor;
+    }
+
+    /** {@return the Pekko cluster role that a node needs to host replicas, if any} */
+    public Optional<String> role() {
+        return Optional.ofNullable(role);
+    }
+
+    /**
+     * Returns the shard of a key.
+     *
+     * @param key any string
+     * @return the shard's number, from 0
+     */
+    public int shardOf(String key) {
+        return KeyHash.shardOf(key, shards);
+    }
+
+    /**
+     * Returns the shard of a command's key.
+     *
+     * @param command a command of the machine
+     * @return the shard's number, from 0
+     * @throws IllegalArgumentException if the machine has no fold for it, or its key is null
+     */
+    public int shardOf(Command<?> command) {
+        return route(command, "is not a command of the service");
+    }
+
+    /**
+     * Returns the shard of a query's key.
+     *
+     * @param query a query that has a {@linkplain #routing key function}
+     * @return the shard's number, from 0
+     * @throws IllegalArgumentException if it has no key function, or its key is null
+     */
+    public int shardOf(Query<?> query) {
+        return route(query, "has no key function. Add one with routing(...), or use queryAll, in the service");
+    }
+
+    private int route(Object request, String unknown) {
+        Class<?> type = request instanceof Enum<?> constant ? constant.getDeclaringClass() : request.getClass();
+        Function<Object, String> function = keys.get(type);
+        if (function == null) {
+            throw new IllegalArgumentException(type.getSimpleName() + " " + unknown + " " + name() + ".");
+        }
+        String key = function.apply(request);
+        if (key == null) {
+            throw new IllegalArgumentException("The key of a " + type.getSimpleName() + " is null; return a string.");
+        }
+        return shardOf(key);
+    }
+
+    /**
+     * Returns the name of a shard's group, such as {@code bank-3-of-12}. It contains the number of shards, so that a
+     * node with another number can never reach the wrong shard.
+     *
+     * @param shard the shard's number, from 0
+     * @return the name under which status, metrics and the console list the shard
+     */
+    public String groupName(int shard) {
+        return name() + "-" + Objects.checkIndex(shard, shards) + "-of-" + shards;
+    }
+
+    /** {@return the name of the group that holds the placement map, such as {@code bank-placement}} */
+    public String placementGroup() {
+        return name() + "-placement";
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+}

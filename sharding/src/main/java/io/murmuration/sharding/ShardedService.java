@@ -1,0 +1,53 @@
+package io.murmuration.sharding;
+
+import io.murmuration.GroupClient;
+import io.murmuration.NotAppliedException;
+import io.murmuration.machine.Query;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Sends commands and queries to the shard of their key, from any node. For one key, the guarantees and failures are
+ * those of a {@link GroupClient}; an idempotency key is unique within a shard. Thread-safe.
+ *
+ * <p>A request fails with {@link NotAppliedException.Unsupported} if it has no key, and with
+ * {@link NotAppliedException.Closed} if this node's definition does not match the service.
+ *
+ * @since 0.1.0
+ */
+public interface ShardedService extends GroupClient {
+    /** {@return the definition that the service was started with on this node} */
+    ShardedGroup<?> definition();
+
+    /**
+     * Runs a query on every shard, with {@code murmuration.ask-timeout} as the timeout. <b>The replies are not one
+     * snapshot.</b> Each is linearizable for its shard, but the shards answer at different times.
+     *
+     * @param query the query; it needs no key function
+     * @param <R> the type of one shard's reply
+     * @return the replies of all shards; fails like {@link #query(Query)} if any shard fails
+     */
+    <R> CompletionStage<ShardReplies<R>> queryAll(Query<R> query);
+
+    /**
+     * Runs a query like {@link #queryAll(Query)}, with the given timeout.
+     *
+     * @param query the query
+     * @param timeout how long to keep trying; must be positive
+     * @param <R> the type of one shard's reply
+     * @return the replies of all shards, which are not one snapshot
+     */
+    <R> CompletionStage<ShardReplies<R>> queryAll(Query<R> query, Duration timeout);
+
+    /**
+     * Waits until the placement group has confirmed this node's definition and all shards exist. Requests need not wait
+     * for it, and are also served while the placement group is unavailable.
+     *
+     * @return a stage that fails with an {@link IllegalStateException} if the service was created with another number
+     *     of shards, replication factor or key hash, or is stopped on this node first
+     */
+    CompletionStage<Void> ready();
+
+    /** {@return the API for placement and backups} */
+    ShardAdmin admin();
+}
