@@ -1,0 +1,23 @@
+package io.murmuration.sharding.plan;
+
+/**
+ * A node, as the planner sees it.
+ *
+ * @param name its name
+ * @param zone its zone; empty if it has none, which makes the node a zone of its own
+ * @param availability whether it can host replicas
+ * @param avoidsLeadership whether it must not be given a leadership
+ */
+public record NodeInfo(String name, String zone, Availability availability, boolean avoidsLeadership) {
+    /** Whether a node can host replicas. */
+    public enum Availability {
+        /** It takes its share. */
+        UP,
+        /** It does not answer, but keeps its replicas. A node that is draining and does not answer has this state. */
+        UNREACHABLE,
+        /** It does not answer, and its replicas are replaced. */
+        DEAD,
+        /** It runs and votes, and its replicas are moved away. */
+        DRAINING
+    }
+}
