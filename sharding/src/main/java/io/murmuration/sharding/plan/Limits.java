@@ -5,6 +5,6 @@ package io.murmuration.sharding.plan;
  *
  * @param replicaMoves the limit for replica moves and repairs
  * @param replicaMovesPerNode the limit for those that add, refill or remove a replica on one running node
- * @param leaderMoves the limit for leadership transfers
+ * @param leaderMoves the limit for leadership transfers; with zero, uneven leader counts are accepted
  */
 public record Limits(int replicaMoves, int replicaMovesPerNode, int leaderMoves) {}

@@ -6,7 +6,7 @@ package io.murmuration.sharding.plan;
  * @param name its name
  * @param zone its zone; empty if it has none, which makes the node a zone of its own
  * @param availability whether it can host replicas
- * @param avoidsLeadership whether it must not be given a leadership
+ * @param avoidsLeadership whether it is left out when leaderships are balanced
  */
 public record NodeInfo(String name, String zone, Availability availability, boolean avoidsLeadership) {
     /** Whether a node can host replicas. */

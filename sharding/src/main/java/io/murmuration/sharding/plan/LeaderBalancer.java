@@ -1,0 +1,96 @@
+package io.murmuration.sharding.plan;
+
+import io.murmuration.sharding.Placement.MoveKind;
+import java.util.List;
+
+/** Takes leaderships off draining nodes, and balances the leader counts of the nodes that may lead. */
+final class LeaderBalancer extends Balancer {
+    private final Layout layout;
+    private final int shareLow;
+    private final int shareHigh;
+
+    static LeaderBalancer of(Layout layout) {
+        for (Shard shard : layout.shards) {
+            Node leader = shard.leader;
+            if (leader != null && shard.problem != Problem.NO_QUORUM) {
+                if (leader.isDraining()) {
+                    evacuate(layout, shard, leader);
+                } else {
+                    leader.led.add(shard);
+                }
+            }
+        }
+        return new LeaderBalancer(
+                layout, layout.up.stream().filter(Node::mayLead).toList());
+    }
+
+    private LeaderBalancer(Layout layout, List<Node> nodes) {
+        super(nodes);
+        this.layout = layout;
+        double mean = nodes.stream().mapToInt(node -> node.leaders).average().orElse(0);
+        shareLow = (int) Math.floor(mean);
+        shareHigh = (int) Math.ceil(mean);
+    }
+
+    private static void evacuate(Layout layout, Shard shard, Node leader) {
+        Node best = null;
+        for (Node voter : shard.voters) {
+            if (voter.mayLead() && shard.isLive(voter) && (best == null || voter.leaders < best.leaders)) {
+                best = voter;
+            }
+        }
+        if (best != null && !shard.busy && layout.mayMoveLeader()) {
+            layout.start(shard, MoveKind.LEADER, leader, best);
+        }
+    }
+
+    @Override
+    int count(Node node) {
+        return node.leaders;
+    }
+
+    @Override
+    int shareLow(Node node) {
+        return shareLow;
+    }
+
+    @Override
+    int shareHigh(Node node) {
+        return shareHigh;
+    }
+
+    @Override
+    boolean allows(Node from, Node to) {
+        for (Shard shard : from.led) {
+            if (canLead(shard, to)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    boolean move(Node from, Node to) {
+        for (Shard shard : from.led) {
+            if (!shard.busy && canLead(shard, to)) {
+                layout.start(shard, MoveKind.LEADER, from, to);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean canLead(Shard shard, Node node) {
+        return shard.voters.contains(node) && shard.isLive(node);
+    }
+
+    @Override
+    boolean withinLimit() {
+        return layout.mayMoveLeader();
+    }
+
+    @Override
+    boolean idle() {
+        return layout.leaderMoves == 0 && layout.replicaMoves == 0;
+    }
+}
