@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,22 +36,34 @@ public final class StateMachine<S> {
     private final Map<Class<?>, BiFunction<S, Object, Object>> answers;
     private final MachineOptions options;
     private final List<Observer> observers;
-    private final Set<Class<?>> withoutReply = new HashSet<>();
+    private final Set<Class<?>> withoutReply;
+    private final List<Class<?>> relayed;
+    /** What a derived machine is without the observers of its origin; otherwise null. */
+    private final @Nullable StateMachine<S> silent;
 
-    private StateMachine(
-            S initial,
-            Map<Class<?>, Fold<S, Object, Object>> folds,
-            Map<Class<?>, BiFunction<S, Object, Object>> answers,
-            MachineOptions options,
-            List<Observer> observers) {
-        this.initial = initial;
+    private StateMachine(Builder<S> built, MachineOptions options) {
+        this.initial = built.initial;
         this.options = options;
-        this.observers = List.copyOf(observers);
-        folds.keySet().stream()
+        this.observers = List.of();
+        this.withoutReply = new HashSet<>();
+        built.folds.keySet().stream()
                 .filter(type -> TypeArguments.of(type, Command.class) == Void.class)
                 .forEach(withoutReply::add);
-        this.folds = Collections.unmodifiableMap(new LinkedHashMap<>(folds));
-        this.answers = Collections.unmodifiableMap(new LinkedHashMap<>(answers));
+        this.folds = Collections.unmodifiableMap(new LinkedHashMap<>(built.folds));
+        this.answers = Collections.unmodifiableMap(new LinkedHashMap<>(built.answers));
+        this.relayed = List.copyOf(built.relayed);
+        this.silent = null;
+    }
+
+    private StateMachine(StateMachine<S> other, S initial, List<Observer> observers, @Nullable StateMachine<S> silent) {
+        this.initial = initial;
+        this.options = other.options;
+        this.observers = List.copyOf(observers);
+        this.withoutReply = other.withoutReply;
+        this.folds = other.folds;
+        this.answers = other.answers;
+        this.relayed = other.relayed;
+        this.silent = silent;
     }
 
     /**
@@ -99,6 +112,16 @@ public final class StateMachine<S> {
      */
     public MachineOptions options() {
         return options;
+    }
+
+    /**
+     * Returns the command types that were declared with {@link Builder#relaying}.
+     *
+     * @return the classes, in declaration order
+     * @since 0.1.0
+     */
+    public List<Class<?>> relayed() {
+        return relayed;
     }
 
     /**
@@ -202,7 +225,7 @@ public final class StateMachine<S> {
     public StateMachine<S> observed(Observer observer) {
         List<Observer> all = new ArrayList<>(observers);
         all.add(observer);
-        return new StateMachine<>(initial, folds, answers, options, all);
+        return new StateMachine<>(this, initial, all, silent);
     }
 
     /**
@@ -212,7 +235,39 @@ public final class StateMachine<S> {
      * @since 0.1.0
      */
     public StateMachine<S> unobserved() {
-        return new StateMachine<>(initial, folds, answers, options, List.of());
+        return new StateMachine<>(silent == null ? this : silent, initial, List.of(), null);
+    }
+
+    /**
+     * Returns a copy of this state machine with another initial state. It shares everything else, so it is cheap.
+     *
+     * @param state the state before the first command, of the same types as the present one
+     * @return a state machine with the same folds, query functions, options and observers
+     * @since 0.1.0
+     */
+    public StateMachine<S> startingAt(S state) {
+        return new StateMachine<>(
+                this, Objects.requireNonNull(state, "The initial state must not be null."), observers, silent);
+    }
+
+    /**
+     * Builds a state machine whose folds call those of this one. This machine's observers then see what its own folds
+     * receive and return, and still see no dry run.
+     *
+     * @param definition builds the new machine around the one that it is given; it may be called twice
+     * @param <T> the type of the new machine's state, usually a {@link StateWrapper}
+     * @return the new machine
+     * @since 0.1.0
+     */
+    public <T> StateMachine<T> derive(Function<StateMachine<S>, StateMachine<T>> definition) {
+        StateMachine<T> derived = definition.apply(this);
+        return observers.isEmpty() && silent == null
+                ? derived
+                : new StateMachine<>(
+                        derived,
+                        derived.initial,
+                        derived.observers,
+                        definition.apply(unobserved()).unobserved());
     }
 
     /** An enum constant with a body has its own class. */
@@ -244,6 +299,7 @@ public final class StateMachine<S> {
         private final Map<Class<?>, Fold<S, Object, Object>> folds = new LinkedHashMap<>();
         private final Map<Class<?>, BiFunction<S, Object, Object>> answers = new LinkedHashMap<>();
         private final Set<Class<?>> effects = new LinkedHashSet<>();
+        private final Set<Class<?>> relayed = new LinkedHashSet<>();
         private boolean rejectsOnException;
         private MachineOptions.Backlog backlog = MachineOptions.Backlog.DEFAULT;
         private MachineOptions.Retention retention = MachineOptions.Retention.DEFAULT;
@@ -324,6 +380,24 @@ public final class StateMachine<S> {
         public Builder<S> emitting(Class<?> type) {
             collect(type, effects, "effect");
             return this;
+        }
+
+        /**
+         * Declares a {@link Relayed} effect like {@link #emitting}, and the commands that folds put into it. A group
+         * does not start if one of them cannot be carried.
+         *
+         * @param carrier a record that implements {@link Relayed} and has a fold
+         * @param commands the classes of the carried commands, which have folds too
+         * @return this builder
+         * @throws IllegalArgumentException if the carrier does not implement {@link Relayed}
+         * @since 0.1.0
+         */
+        public Builder<S> relaying(Class<?> carrier, Collection<Class<?>> commands) {
+            if (!Relayed.class.isAssignableFrom(carrier)) {
+                throw new IllegalArgumentException(name(carrier) + " cannot carry commands; let it implement Relayed.");
+            }
+            relayed.addAll(commands);
+            return emitting(carrier);
         }
 
         /**
@@ -446,8 +520,22 @@ public final class StateMachine<S> {
          *     has no fold, or a fold is registered for a command outside it
          */
         public StateMachine<S> covering(Class<?> family) {
+            return coveringAll(List.of(family));
+        }
+
+        /**
+         * Builds the state machine like {@link #covering(Class)}, for commands of several families.
+         *
+         * @param families sealed interfaces, or the classes of single commands
+         * @return the state machine
+         * @throws IllegalArgumentException as described for {@link #covering(Class)}
+         * @since 0.1.0
+         */
+        public StateMachine<S> coveringAll(Collection<Class<?>> families) {
             Set<Class<?>> permitted = new LinkedHashSet<>();
-            collect(family, permitted, "command");
+            families.forEach(family -> collect(family, permitted, "command"));
+            permitted.addAll(relayed);
+            effects.stream().filter(Relayed.class::isAssignableFrom).forEach(permitted::add);
             for (Class<?> command : permitted) {
                 if (!folds.containsKey(command)) {
                     throw new IllegalArgumentException(noFold(command));
@@ -455,13 +543,15 @@ public final class StateMachine<S> {
             }
             for (Class<?> command : folds.keySet()) {
                 if (!permitted.contains(command)) {
-                    throw new IllegalArgumentException(
-                            name(command) + " has a fold but does not belong to " + name(family) + ".");
+                    throw new IllegalArgumentException(name(command) + " has a fold but does not belong to "
+                            + String.join(
+                                    " or ",
+                                    families.stream().map(StateMachine::name).toList()) + ".");
                 }
             }
             MachineOptions options =
                     new MachineOptions(rejectsOnException, List.copyOf(effects), backlog, retention, version, upgrade);
-            return new StateMachine<>(initial, folds, answers, options, List.of());
+            return new StateMachine<>(this, options);
         }
 
         private static void collect(Class<?> type, Set<Class<?>> into, String kind) {

@@ -9,11 +9,13 @@ import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.actor.cbor.ValueHasher;
 import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.machine.Relayed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +32,9 @@ final class Fingerprints {
 
     /** Bounded by the classes of the group. */
     private final Map<Class<?>, Traits> traits = new ConcurrentHashMap<>();
+
+    /** By the classes of a carrier and its command. */
+    private final Map<List<Class<?>>, Traits> carriers = new ConcurrentHashMap<>();
 
     /**
      * How the values of a class are hashed.
@@ -118,7 +123,18 @@ final class Fingerprints {
     private Traits traitsOf(Object value) {
         Class<?> type = SealedTypes.classOf(value);
         Traits known = traits.get(type);
+        if (known == null && value instanceof Relayed<?> relayed) {
+            Traits command = traitsOf(Objects.requireNonNull(relayed.command()));
+            return carriers.computeIfAbsent(
+                    List.of(type, command.type().getRawClass()), key -> carrying(type, command));
+        }
         return known != null ? known : traits.computeIfAbsent(type, this::inspect);
+    }
+
+    private Traits carrying(Class<?> carrier, Traits command) {
+        String name = cbor.aliases().stored(carrier) + "<" + command.name() + ">";
+        JavaType type = cbor.mapper().getTypeFactory().constructParametricType(carrier, command.type());
+        return new Traits(type, name, mix(0, name), command.showsHashOrder(), true);
     }
 
     private Traits inspect(Class<?> raw) {

@@ -73,6 +73,8 @@ public class GroupCodec implements Codec {
     private final CborSerializer cbor;
     private final Map<Class<?>, CborMapping> byClass = new HashMap<>();
     private final Map<JavaType, CborMapping> byDeclaration = new HashMap<>();
+    private final List<CborMapping> wrapped = new ArrayList<>();
+    private final WrapperForms wrappers;
     private final Manifests manifests;
     private final Fingerprints fingerprints;
     private final List<Class<?>> bound = new ArrayList<>();
@@ -91,6 +93,8 @@ public class GroupCodec implements Codec {
         this.cbor = cbor;
         types.exact().keySet().forEach(type -> byClass.put(type.getRawClass(), cbor.form(type)));
         types.declared().keySet().forEach(type -> byDeclaration.put(type, cbor.form(type)));
+        wrappers = new WrapperForms(cbor);
+        types.wrapped().keySet().forEach(type -> wrapped.add(wrappers.of(type.getRawClass(), type.containedType(0))));
         for (JavaType type : types.bound().keySet()) {
             Serializer serializer = bindings.of(type.getRawClass());
             if (serializer != null) {
@@ -114,6 +118,8 @@ public class GroupCodec implements Codec {
         cbor = other.cbor;
         byClass.putAll(other.byClass);
         byDeclaration.putAll(other.byDeclaration);
+        wrapped.addAll(other.wrapped);
+        wrappers = other.wrappers;
         manifests = other.manifests;
         fingerprints = other.fingerprints;
         bound.addAll(other.bound);
@@ -194,7 +200,8 @@ public class GroupCodec implements Codec {
     }
 
     private List<CborMapping> forms() {
-        return Stream.concat(byClass.values().stream(), byDeclaration.values().stream())
+        return Stream.of(byClass.values(), byDeclaration.values(), wrapped)
+                .flatMap(Collection::stream)
                 .toList();
     }
 
@@ -376,12 +383,23 @@ public class GroupCodec implements Codec {
      * type arguments may differ.
      */
     private Optional<Verification<EncodedState>> inferred(ValueEncoder declared, Object state, long bytesMax) {
-        if (!(declared instanceof CborEncoder tried) || !byDeclaration.containsValue(tried.form())) {
+        if (!(declared instanceof CborEncoder tried)) {
             return Optional.empty();
         }
-        return Optional.ofNullable(stateTypes.infer(state))
+        return inferredType(state)
                 .filter(type -> !type.toCanonical().equals(tried.form().type().toCanonical()))
                 .map(type -> verified(new CborEncoder(cbor.form(type), cbor.roundTrip()), state, bytesMax, true));
+    }
+
+    private Optional<JavaType> inferredType(Object state) {
+        Object content = WrapperForms.contentOf(state);
+        if (content != null) {
+            return inferredType(content)
+                    .map(type -> wrappers.of(state.getClass(), type).type());
+        }
+        return encoder(state, true) instanceof CborEncoder own && byDeclaration.containsValue(own.form())
+                ? Optional.ofNullable(stateTypes.infer(state))
+                : Optional.empty();
     }
 
     private static Verification<EncodedState> verified(
@@ -498,7 +516,26 @@ public class GroupCodec implements Codec {
         if (tagged && escapedText != null && value instanceof String text && EscapingGenerator.needsEscaping(text)) {
             return new CborEncoder(escapedText, cbor.roundTrip());
         }
-        return encoders.computeIfAbsent(SealedTypes.classOf(value), this::encoderOf);
+        Class<?> type = SealedTypes.classOf(value);
+        ValueEncoder known = encoders.get(type);
+        if (known != null) {
+            return known;
+        }
+        Object content = WrapperForms.contentOf(value);
+        return content == null ? encoders.computeIfAbsent(type, this::encoderOf) : wrapperEncoder(type, content);
+    }
+
+    private ValueEncoder wrapperEncoder(Class<?> wrapper, Object content) {
+        if (wrapped.stream().noneMatch(form -> form.type().hasRawClass(wrapper))) {
+            throw unknown(wrapper);
+        }
+        if (encoder(content, false) instanceof CborEncoder own) {
+            return new CborEncoder(wrappers.of(wrapper, own.form().type()), cbor.roundTrip());
+        }
+        if (!WrapperForms.canWrapBound(content.getClass())) {
+            throw new CodecException(WrapperForms.whyNotWrapped("The value", content.getClass()), null);
+        }
+        return new CborEncoder(wrappers.of(wrapper, cbor.mapper().constructType(content.getClass())), cbor.roundTrip());
     }
 
     private CborMapping stateFormOf(String manifest) {

@@ -8,16 +8,20 @@ import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
+import io.murmuration.machine.Relayed;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.StateWrapper;
 import java.lang.reflect.Modifier;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TimeZone;
 import org.apache.pekko.serialization.Serializer;
@@ -46,6 +50,12 @@ final class GroupTypes {
     /** Encoded by the serializer to which the configuration binds them. */
     private final Map<JavaType, String> bound = new LinkedHashMap<>();
 
+    /** The wrappers, with each type that they may hold; see {@link WrapperForms}. */
+    private final Map<JavaType, String> wrapped = new LinkedHashMap<>();
+
+    /** Those wrappers that hold a command which the machine declares as relayed. */
+    private final Map<JavaType, String> relayed = new LinkedHashMap<>();
+
     /** The declared reply types of the commands. */
     private final Set<JavaType> replies = new LinkedHashSet<>();
 
@@ -69,7 +79,8 @@ final class GroupTypes {
     static GroupTypes of(StateMachine<?> machine, TypeFactory factory, SerializerBindings bindings) {
         GroupTypes types = asked(machine.commands(), machine.queries(), factory, bindings);
         machine.options().effects().forEach(types::addEffect);
-        types.addState(SealedTypes.classOf(machine.initial()), machine.initial());
+        machine.relayed().forEach(types::requireRelayable);
+        types.addInitial(machine.initial());
         types.refuseAmbiguous();
         return types;
     }
@@ -107,8 +118,11 @@ final class GroupTypes {
                 types.replies.add(reply);
             }
             types.addRejection(command);
-            types.actions.add(factory.constructType(command));
+            if (!Relayed.class.isAssignableFrom(command)) {
+                types.actions.add(factory.constructType(command));
+            }
         }
+        commands.stream().filter(Relayed.class::isAssignableFrom).forEach(each -> types.addCarrier(each, commands));
         queries.forEach(query -> types.addRequest(query, Query.class, "query"));
         return types;
     }
@@ -125,11 +139,20 @@ final class GroupTypes {
         return bound;
     }
 
+    Map<JavaType, String> wrapped() {
+        return wrapped;
+    }
+
+    Map<JavaType, String> relayed() {
+        return relayed;
+    }
+
     /** The application's classes that values in {@code murmuration-cbor} may contain. */
     Set<Class<?>> classes() {
         Set<Class<?>> classes = new LinkedHashSet<>();
         exact.keySet().forEach(type -> classes.addAll(ReachableClasses.from(type)));
         declared.keySet().forEach(type -> classes.addAll(ReachableClasses.from(type)));
+        wrapped.keySet().forEach(type -> classes.addAll(ReachableClasses.from(type)));
         return classes;
     }
 
@@ -141,7 +164,66 @@ final class GroupTypes {
         return actions;
     }
 
+    /**
+     * A carrier may hold any command, not only the relayed ones, so that a release can read what another one has sent.
+     */
+    private void addCarrier(Class<?> carrier, Collection<Class<?>> commands) {
+        for (Class<?> command : commands) {
+            if (exact.containsKey(factory.constructType(command))) {
+                actions.add(addWrapper(carrier, factory.constructType(command)));
+            }
+        }
+    }
+
+    private JavaType addWrapper(Class<?> wrapper, JavaType content) {
+        if (wrapper.getTypeParameters().length != 1) {
+            throw new IllegalArgumentException("The wrapper " + wrapper.getSimpleName()
+                    + " must have exactly one type parameter, which is the type of its content.");
+        }
+        JavaType type = factory.constructParametricType(wrapper, content);
+        wrapped.put(type, content.getRawClass().getSimpleName() + " inside " + wrapper.getSimpleName());
+        return type;
+    }
+
+    private void requireRelayable(Class<?> command) {
+        if (!exact.containsKey(factory.constructType(command))) {
+            throw new IllegalArgumentException(WrapperForms.whyNotWrapped("The sent command", command));
+        }
+        wrapped.forEach((type, where) -> {
+            if (type.containedType(0).hasRawClass(command)) {
+                relayed.put(type, where);
+            }
+        });
+    }
+
+    private void addInitial(Object initial) {
+        if (!(initial instanceof StateWrapper<?> wrapper)) {
+            addState(SealedTypes.classOf(initial), initial);
+            return;
+        }
+        Object content = Objects.requireNonNull(wrapper.content());
+        addInitial(content);
+        List<Class<?>> states = new ArrayList<>(List.of(SealedTypes.classOf(content)));
+        SealedTypes.familiesOf(states.get(0)).stream()
+                .filter(family -> family.getTypeParameters().length == 0)
+                .forEach(family -> states.addAll(SealedTypes.members(family)));
+        for (Class<?> state : states) {
+            if (!WrapperForms.canWrapBound(state)
+                    && bound.keySet().stream().anyMatch(type -> type.isTypeOrSuperTypeOf(state))) {
+                throw new IllegalArgumentException(WrapperForms.whyNotWrapped("The state", state));
+            }
+        }
+        // Any content makes the wrapper's own components known. StateTypes parses the manifests with other contents.
+        addWrapper(initial.getClass(), factory.constructType(String.class));
+        declared.keySet().stream()
+                .filter(type -> type.getRawClass().isInstance(content))
+                .forEach(type -> addWrapper(initial.getClass(), type));
+    }
+
     private void addEffect(Class<?> effect) {
+        if (Relayed.class.isAssignableFrom(effect)) {
+            return; // it is a command too
+        }
         if (effect.getTypeParameters().length > 0) {
             throw new IllegalArgumentException("The effect " + effect.getSimpleName() + " is generic, so its type"
                     + " arguments are unknown when it is decoded. Make it a record without type parameters.");
@@ -165,12 +247,15 @@ final class GroupTypes {
     /** Adds a command or query and its declared reply type, and returns the latter. */
     private JavaType addRequest(Class<?> asked, Class<?> kind, String word) {
         String name = asked.getSimpleName();
-        if (asked.getTypeParameters().length > 0) {
+        boolean carrier = kind == Command.class && Relayed.class.isAssignableFrom(asked);
+        if (asked.getTypeParameters().length > 0 && !carrier) {
             throw new IllegalArgumentException(
                     "The " + word + " " + name + " is generic, so its type arguments are unknown when it is decoded."
                             + " Make it a record without type parameters.");
         }
-        add(factory.constructType(asked), "the " + word + " " + name);
+        if (!carrier) {
+            add(factory.constructType(asked), "the " + word + " " + name);
+        }
         JavaType[] arguments = factory.findTypeParameters(factory.constructType(asked), kind);
         Class<?> reply = arguments == null || arguments.length == 0 ? Object.class : arguments[0].getRawClass();
         String interfaceName = kind.getSimpleName();

@@ -4,6 +4,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Verification;
+import io.murmuration.machine.StateWrapper;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,10 @@ public final class InitialStates {
     @SuppressWarnings("unchecked")
     public // the copy is decoded from the bytes of an S
     static <S> S unshared(S initial, Codec codec) {
+        // Many wrappers may hold the same object.
+        if (initial instanceof StateWrapper<?> wrapper) {
+            return (S) withUnsharedContent(wrapper, codec);
+        }
         if (!isInUse(initial) && codec.isImmutable(initial)) {
             return initial;
         }
@@ -81,8 +86,15 @@ public final class InitialStates {
         return initial;
     }
 
+    private static <C> StateWrapper<C> withUnsharedContent(StateWrapper<C> wrapper, Codec codec) {
+        return wrapper.withContent(unshared(wrapper.content(), codec));
+    }
+
     /** Whether a replica has this object as its state, and may be modifying it. */
     static synchronized boolean isInUse(Object initial) {
+        if (initial instanceof StateWrapper<?> wrapper) {
+            return isInUse(Objects.requireNonNull(wrapper.content()));
+        }
         Used used = find(initial);
         return used != null && used.first != null;
     }

@@ -42,6 +42,7 @@ final class TypeCheck {
         types.exact().forEach((type, where) -> trySample(where, type, throughCodec));
         types.declared().forEach((type, where) -> trySample(where, type, throughCodec));
         types.bound().forEach((type, where) -> trySample(where, type, throughCodec));
+        types.relayed().forEach((type, where) -> trySample(where, type, throughCodec));
         walk.families().forEach(this::tryFamily);
     }
 

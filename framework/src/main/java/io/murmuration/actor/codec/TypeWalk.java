@@ -48,6 +48,7 @@ final class TypeWalk {
         TypeWalk walk = new TypeWalk(cbor.mapper());
         types.exact().forEach((type, where) -> walk.visit(where, type));
         types.declared().forEach((type, where) -> walk.visit(where, type));
+        types.wrapped().forEach((type, where) -> walk.visit(where, type));
         return walk;
     }
 

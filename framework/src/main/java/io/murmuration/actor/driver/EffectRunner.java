@@ -69,7 +69,7 @@ public final class EffectRunner {
     }
 
     DeliveryLimits limits() {
-        return limitsOf(group.delivery());
+        return limitsOf(group.delivery()).withCommandBytesMax(commandBytesMax);
     }
 
     static DeliveryLimits limitsOf(DeliverySettings settings) {

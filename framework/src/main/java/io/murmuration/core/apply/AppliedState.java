@@ -17,7 +17,9 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.Relayed;
 import io.murmuration.machine.StateMachine;
 import java.util.List;
 import java.util.UUID;
@@ -49,6 +51,7 @@ final class AppliedState<S> {
     private Sessions sessions;
     private ManagedTables managed = new ManagedTables(ManagedState.EMPTY);
     private boolean enforcesBacklog;
+    private int relayedBytesMax = Integer.MAX_VALUE;
     private long ticks;
     private long fired;
     private long exceptions;
@@ -164,6 +167,11 @@ final class AppliedState<S> {
         enforcesBacklog = true;
     }
 
+    /** Makes {@link #fold} throw {@link RelayTooLarge} for a caller's command. Only a dry run may do that. */
+    void limitRelayed(int bytesMax) {
+        relayedBytesMax = bytesMax;
+    }
+
     /**
      * Applies the next entry. If it throws, the entry can still be applied as {@link Payload.Aborted}.
      *
@@ -266,7 +274,10 @@ final class AppliedState<S> {
             chain.add(id, now, Kind.ABORTED, 0);
             return aborted;
         }
-        return commit(id, now, admitted(folded(id, now, command)), answers);
+        Folded<S> folded = folded(id, now, command);
+        // Only here, because the command of an aborted timer or result would be lost.
+        ManagedTables.requireRelayable(folded.actions(), relayedBytesMax);
+        return commit(id, now, admitted(folded), answers);
     }
 
     private void tick(EntryId id, LogTime now, Reply.@Nullable Aborted aborted) {
@@ -338,13 +349,23 @@ final class AppliedState<S> {
     }
 
     private Folded<S> admitted(Folded<S> folded) {
-        String why = enforcesBacklog
-                ? managed.whyFull(folded.actions(), machine.options().backlog())
+        String why = enforcesBacklog && !folded.actions().isEmpty()
+                ? managed.whyFull(folded.actions(), backlogFor(folded.command()))
                 : null;
         if (why != null) {
             throw new BacklogFull(why);
         }
         return folded;
+    }
+
+    /** Two groups whose callers have filled both backlogs must still be able to answer each other's commands. */
+    private MachineOptions.Backlog backlogFor(Command<?> command) {
+        MachineOptions.Backlog limit = machine.options().backlog();
+        return command instanceof Relayed
+                ? new MachineOptions.Backlog(
+                        2 * Math.min(limit.effects(), Integer.MAX_VALUE / 2),
+                        2 * Math.min(limit.bytes(), Long.MAX_VALUE / 2))
+                : limit;
     }
 
     private Reply commit(EntryId id, LogTime now, Folded<S> folded, @Nullable ReplyBatcher answers) {

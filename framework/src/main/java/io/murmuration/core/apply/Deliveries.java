@@ -1,10 +1,12 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.LeaderPort.Attempt;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.machine.Relayed;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,11 +21,15 @@ import org.jspecify.annotations.Nullable;
  * predecessor has been applied, so no later leader goes back to an earlier effect. Not replicated, and not thread-safe.
  *
  * <p>Bounded by the backlog's keys. Retries use at most half of the concurrency, so that effects that hang cannot
- * starve new ones.
+ * starve new ones. {@link Relayed} effects use none of it: {@link Receivers} schedules them.
  */
 final class Deliveries {
     private final DeliveryLimits limits;
     private final LeaderPort port;
+    /** Null if the state machine has no relayed effects. */
+    private final @Nullable Codec codec;
+
+    private final Receivers<Head> receivers;
     private final Map<String, Head> heads = new HashMap<>();
     private final ArrayDeque<Head> fresh = new ArrayDeque<>(0);
     private final PriorityQueue<Head> retries =
@@ -41,6 +47,9 @@ final class Deliveries {
     /** The first effect of a key. */
     private static final class Head {
         final ManagedState.Effect effect;
+        /** Null unless the effect is relayed. */
+        final @Nullable String receiver;
+
         long attempt;
         int attempts;
         /** When the running attempt times out, or the next one starts. */
@@ -48,7 +57,8 @@ final class Deliveries {
 
         String error = "";
 
-        Head(ManagedState.Effect effect) {
+        Head(ManagedState.Effect effect, @Nullable String receiver) {
+            this.receiver = receiver;
             this.effect = effect;
         }
 
@@ -57,7 +67,10 @@ final class Deliveries {
         }
     }
 
-    Deliveries(DeliveryLimits limits, LeaderPort port) {
+    Deliveries(Blueprint<?> blueprint, DeliveryLimits limits, LeaderPort port) {
+        boolean relays = blueprint.machine().commands().stream().anyMatch(Relayed.class::isAssignableFrom);
+        this.codec = relays ? blueprint.codec() : null;
+        this.receivers = new Receivers<>(limits);
         this.limits = limits;
         this.port = port;
     }
@@ -78,6 +91,7 @@ final class Deliveries {
         heads.clear();
         fresh.clear();
         retries.clear();
+        receivers.clear();
         failing.clear();
         runningRetries = 0;
     }
@@ -85,9 +99,23 @@ final class Deliveries {
     private void firstChanged(String key, ManagedState.@Nullable Effect first) {
         failing.remove(heads.remove(key));
         if (first != null) {
-            Head head = new Head(first);
+            Head head = new Head(first, receiverOf(first));
             heads.put(key, head);
-            fresh.add(head);
+            if (head.receiver == null) {
+                fresh.add(head);
+            } else {
+                receivers.add(head.receiver, head);
+            }
+        }
+    }
+
+    private @Nullable String receiverOf(ManagedState.Effect effect) {
+        try {
+            return codec != null && codec.decode(effect.value()) instanceof Relayed<?> relayed
+                    ? relayed.receiver()
+                    : null;
+        } catch (RuntimeException undecodable) {
+            return null; // its attempts fail with the same exception, and report it
         }
     }
 
@@ -95,18 +123,18 @@ final class Deliveries {
     void step(long now) {
         int timedOut = 0;
         for (Head head = oldestRunning(); head != null && Deadline.due(head.deadline, now); head = oldestRunning()) {
-            timedOut++;
+            timedOut += head.receiver == null ? 1 : 0;
             port.abandon(head.attempt());
-            failed(
-                    head.attempt,
-                    "its handler did not complete within " + limits.timeoutNanos() / 1_000_000 + " ms",
-                    null,
-                    now);
+            String error = "its handler did not complete within " + limits.timeoutNanos() / 1_000_000 + " ms";
+            failed(head.attempt, error, head.receiver == null ? null : new Relayed.Unavailable(error, false), now);
+        }
+        for (Head head = receivers.next(now); head != null; head = receivers.next(now)) {
+            start(head, now);
         }
         while (mayRetry() && Deadline.due(retries.element().deadline, now)) {
             start(retries.remove(), now);
         }
-        while (running.size() < limits.concurrency() && !fresh.isEmpty()) {
+        while (hasRoom() && !fresh.isEmpty()) {
             // The oldest are likely to hang like their predecessors, so the newest gets the place of a timeout.
             start(timedOut-- > 0 ? fresh.removeLast() : fresh.remove(), now);
         }
@@ -115,14 +143,16 @@ final class Deliveries {
     long wakeAt() {
         Head oldest = oldestRunning();
         return Deadline.earlier(
-                oldest == null ? Deadline.NEVER : oldest.deadline,
+                Deadline.earlier(oldest == null ? Deadline.NEVER : oldest.deadline, receivers.wakeAt()),
                 mayRetry() ? retries.element().deadline : Deadline.NEVER);
     }
 
+    private boolean hasRoom() {
+        return running.size() - receivers.running() < limits.concurrency();
+    }
+
     private boolean mayRetry() {
-        return !retries.isEmpty()
-                && running.size() < limits.concurrency()
-                && runningRetries < Math.max(1, limits.concurrency() / 2);
+        return !retries.isEmpty() && hasRoom() && runningRetries < Math.max(1, limits.concurrency() / 2);
     }
 
     private @Nullable Head oldestRunning() {
@@ -130,7 +160,7 @@ final class Deliveries {
     }
 
     private void start(Head head, long now) {
-        runningRetries += head.attempts > 0 ? 1 : 0;
+        runningRetries += head.attempts > 0 && head.receiver == null ? 1 : 0;
         head.attempts = Math.min(head.attempts, Integer.MAX_VALUE - 1) + 1;
         head.attempt = ++attempts;
         head.deadline = Deadline.after(now, limits.timeoutNanos());
@@ -144,6 +174,9 @@ final class Deliveries {
         if (head == null) {
             return null;
         }
+        if (head.receiver != null) {
+            receivers.answered(head.receiver);
+        }
         failing.remove(head);
         return new Payload.EffectCompleted(head.effect.key(), head.effect.id(), result);
     }
@@ -153,16 +186,37 @@ final class Deliveries {
         if (head == null) {
             return;
         }
+        if (head.receiver != null && cause instanceof Relayed.Unavailable why) {
+            unavailable(head, head.receiver, why, now);
+            return;
+        }
         failures++;
         head.error = ReplyLimits.truncated(error);
         head.deadline = Deadline.after(
                 now, limits.backoffNanos(head.attempts, head.effect.id().hashCode()));
         failing.add(head);
-        retries.add(head);
+        if (head.receiver == null) {
+            retries.add(head);
+        } else {
+            receivers.answered(head.receiver);
+            receivers.addAt(head.deadline, head.receiver, head);
+        }
         port.report(
                 "an effect will be retried (" + head.error + ") type="
                         + head.effect.value().manifest() + " id=" + head.effect.id() + " attempt=" + head.attempts,
                 cause);
+    }
+
+    private void unavailable(Head head, String receiver, Relayed.Unavailable why, long now) {
+        head.error = ReplyLimits.truncated(String.valueOf(why.getMessage()));
+        failing.add(head);
+        receivers.unavailable(receiver, head, now);
+        if (!why.isPlanned()) {
+            failures++;
+            if (receivers.mayReport(receiver, now)) {
+                port.report("commands wait for their receiver (" + head.error + ") receiver=" + receiver, null);
+            }
+        }
     }
 
     /** Shows an effect as failing while Log refuses its completion. */
@@ -176,7 +230,7 @@ final class Deliveries {
 
     private @Nullable Head finish(long attempt) {
         Head head = running.remove(attempt);
-        if (head != null && head.attempts > 1) {
+        if (head != null && head.attempts > 1 && head.receiver == null) {
             runningRetries--;
         }
         return head;

@@ -18,7 +18,7 @@ public final class DryRunCopy {
     }
 
     /** May be slow, and may run on any thread while folding is paused. */
-    static <S> DryRunCopy of(Blueprint<S> blueprint, Image<?> image) {
+    static <S> DryRunCopy of(Blueprint<S> blueprint, Image<?> image, int commandBytesMax) {
         Codec codec = blueprint.codec();
         try {
             boolean mutable = !codec.isImmutable(image.state());
@@ -29,6 +29,7 @@ public final class DryRunCopy {
                             ? image.withState(codec.decodeState(codec.encodeState(image.state(), Long.MAX_VALUE)))
                             : image);
             copy.enforceBacklog();
+            copy.limitRelayed(commandBytesMax);
             return new DryRunCopy(copy, mutable, null);
         } catch (Exception | StackOverflowError | AssertionError | LinkageError failure) {
             return new DryRunCopy(null, true, failure);

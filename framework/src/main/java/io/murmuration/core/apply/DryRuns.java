@@ -24,14 +24,16 @@ final class DryRuns {
 
     private final Blueprint<?> blueprint;
     private final AppliedState<?> committed;
+    private final int commandBytesMax;
     private final LeaderPort port;
     private @Nullable DryRun request;
     private @Nullable DryRunCopy copy;
     private boolean copying;
 
-    DryRuns(Blueprint<?> blueprint, AppliedState<?> committed, LeaderPort port) {
+    DryRuns(Blueprint<?> blueprint, AppliedState<?> committed, int commandBytesMax, LeaderPort port) {
         this.blueprint = blueprint;
         this.committed = committed;
+        this.commandBytesMax = commandBytesMax;
         this.port = port;
     }
 
@@ -80,7 +82,7 @@ final class DryRuns {
         } else if (committed.applied().index() == next.previous()) {
             Image<?> image = committed.image();
             copying = true;
-            port.copy(() -> DryRunCopy.of(blueprint, image));
+            port.copy(() -> DryRunCopy.of(blueprint, image, commandBytesMax));
         }
     }
 
@@ -116,6 +118,8 @@ final class DryRuns {
                     Cause.BACKLOG_FULL,
                     "The command was not applied, because it emits an effect and " + full.getMessage()
                             + " Retry later. Replica.explain() on the leader names an effect that is failing.");
+        } catch (RelayTooLarge large) {
+            return new Reply.Aborted(Cause.FOLD_THREW, String.valueOf(large.getMessage()));
         } catch (FoldFailed failure) {
             Throwable cause = Objects.requireNonNull(failure.getCause());
             if (!failure.foldThrew() || !blueprint.machine().options().rejectsOnException()) {

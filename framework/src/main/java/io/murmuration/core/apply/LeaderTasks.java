@@ -53,8 +53,8 @@ public final class LeaderTasks {
         this.retention = new ManagedState.Retention(
                 options.retention().time().toMillis(), options.retention().bytes());
         this.port = port;
-        this.dryRuns = new DryRuns(machine.blueprint(), state, port);
-        this.deliveries = new Deliveries(limits, port);
+        this.dryRuns = new DryRuns(machine.blueprint(), state, limits.commandBytesMax(), port);
+        this.deliveries = new Deliveries(machine.blueprint(), limits, port);
         this.observer = new ManagedObserver(state, options, limits);
     }
 

@@ -6,12 +6,18 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.Relayed;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The mutable form of {@link ManagedState}, and the actions of folds on it. Not thread-safe. */
 final class ManagedTables {
+    /** How much longer the manifest of a logged command can be than that of an equal effect. */
+    private static final int MANIFEST_SUFFIX_BYTES = 8;
+
     final Timers timers;
     final EffectBacklog effects;
     final IdempotencyKeys keys;
@@ -60,6 +66,25 @@ final class ManagedTables {
             return timer.command();
         }
         return action instanceof Action.Emit emit ? emit.effect() : null;
+    }
+
+    /** Throws {@link RelayTooLarge} if one of the effects could never be logged as a command. */
+    static void requireRelayable(List<Prepared> actions, int bytesMax) {
+        for (int at = 0; at < actions.size(); at++) {
+            Prepared each = actions.get(at);
+            int size = each.value() == null ? 0 : each.value().size() + MANIFEST_SUFFIX_BYTES;
+            if (size > bytesMax
+                    && each.action() instanceof Action.Emit emit
+                    && emit.effect() instanceof Relayed<?> relayed) {
+                throw new RelayTooLarge(String.format(
+                        Locale.ROOT,
+                        "The command was not applied, because it sends a %s of %,d bytes, which exceeds"
+                                + " murmuration.command-bytes-max (%,d). Send several smaller commands.",
+                        Objects.requireNonNull(relayed.command()).getClass().getSimpleName(),
+                        size,
+                        bytesMax));
+            }
+        }
     }
 
     /** Says why the backlog cannot take these actions, as a sentence; null if it can. */
