@@ -1,0 +1,140 @@
+package io.murmuration.sharding.shard;
+
+import io.murmuration.machine.Action;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Fold;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.shard.Envelope.Receipt;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+
+/**
+ * The folds of a shard. The application's commands and queries pass through unchanged, and the commands that its folds
+ * emit become envelopes. It uses no timer or effect key of its own. Replay depends on all of this.
+ *
+ * @param <S> the type of the application's state
+ */
+final class ShardMachine<S> {
+    private final ShardedGroup<S> definition;
+    private final StateMachine<S> application;
+    private final Set<Class<?>> sentTypes;
+
+    private ShardMachine(ShardedGroup<S> definition, StateMachine<S> application) {
+        this.definition = definition;
+        this.application = application;
+        this.sentTypes = Set.copyOf(definition.sentCommands());
+    }
+
+    /** The machine of shard 0. */
+    static <S> StateMachine<ShardState<S>> of(ShardedGroup<S> definition) {
+        return definition.machine().derive(application -> new ShardMachine<>(definition, application).build());
+    }
+
+    /** The machine of another shard. */
+    static <S> StateMachine<ShardState<S>> numbered(StateMachine<ShardState<S>> first, int shard) {
+        return first.startingAt(
+                new ShardState<>(Mailbox.empty(shard), first.initial().content()));
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"}) // the application's builder has checked the types of the replies
+    private StateMachine<ShardState<S>> build() {
+        StateMachine.Builder<ShardState<S>> builder =
+                StateMachine.startingFrom(new ShardState<>(Mailbox.empty(0), application.initial()));
+        Fold<ShardState<S>, Command<?>, Object> local =
+                (state, command, meta) -> apply(state.mailbox(), state.content(), command, meta);
+        Fold<ShardState<S>, Envelope<?>, Receipt> receive = this::receive;
+        BiFunction<ShardState<S>, Query<?>, Object> answer =
+                (state, query) -> application.answer(state.content(), query);
+        application.commands().forEach(type -> builder.on((Class) type, (Fold) local));
+        application.queries().forEach(type -> builder.answering((Class) type, (BiFunction) answer));
+        // Also if it sends nothing: an earlier or later release may.
+        builder.on((Class) Envelope.class, (Fold) receive);
+        builder.on(
+                Pauses.Pause.class,
+                (state, pause, meta) -> paused(state, state.mailbox().pauses().pause(pause, meta)));
+        builder.on(
+                Pauses.Resume.class,
+                (state, resume, meta) -> paused(state, state.mailbox().pauses().resume(resume, meta)));
+        copyOptions(builder);
+        List<Class<?>> commands = new ArrayList<>(application.commands());
+        commands.addAll(List.of(Envelope.class, Pauses.Pause.class, Pauses.Resume.class));
+        return builder.coveringAll(commands);
+    }
+
+    private void copyOptions(StateMachine.Builder<?> builder) {
+        MachineOptions options = application.options();
+        options.effects().stream().filter(type -> !sentTypes.contains(type)).forEach(builder::emitting);
+        if (!sentTypes.isEmpty()) {
+            builder.relaying(Envelope.class, definition.sentCommands());
+        }
+        if (options.rejectsOnException()) {
+            builder.rejectingOnException();
+        }
+        builder.limitingEffects(options.backlog().effects(), options.backlog().bytes());
+        builder.retainingKeys(options.retention().time(), options.retention().bytes());
+        builder.version(options.version());
+        MachineOptions.Upgrade upgrade = options.upgrade();
+        if (upgrade != null) {
+            builder.version(options.version(), upgrade);
+        }
+    }
+
+    /** The hot path. */
+    private Applied<ShardState<S>, Object> apply(Mailbox before, S content, Command<?> command, Meta meta) {
+        Applied<S, ?> result = application.apply(content, command, meta);
+        Mailbox mailbox = before;
+        List<Action> actions = result.actions();
+        if (!actions.isEmpty() && !sentTypes.isEmpty()) {
+            actions = new ArrayList<>(actions);
+            for (int at = 0; at < actions.size(); at++) {
+                if (actions.get(at) instanceof Action.Emit emit
+                        && emit.effect() instanceof Command<?> sent
+                        && sentTypes.contains(sent instanceof Enum<?> e ? e.getDeclaringClass() : sent.getClass())) {
+                    int target = definition.shardOf(sent);
+                    mailbox = mailbox.with(mailbox.sent().next(meta.group(), target));
+                    long sequence = mailbox.sent().last(target);
+                    actions.set(at, new Action.Emit(emit.key(), new Envelope<>(meta.group(), target, sequence, sent)));
+                }
+            }
+        }
+        return new Applied<>(
+                new ShardState<>(mailbox, result.state()),
+                result.reply(),
+                result.reason(),
+                result.rejection(),
+                actions);
+    }
+
+    private Applied<ShardState<S>, Receipt> receive(ShardState<S> state, Envelope<?> envelope, Meta meta) {
+        Mailbox mailbox = state.mailbox();
+        if (envelope.target() != mailbox.shard()) {
+            return Applied.of(state, Receipt.WRONG_SHARD);
+        }
+        if (mailbox.received().contains(envelope.sender(), envelope.sequence())) {
+            return Applied.of(state, Receipt.DUPLICATE);
+        }
+        if (mailbox.pauses().isPaused(meta)) {
+            return Applied.of(state, Receipt.PAUSED);
+        }
+        Received received = mailbox.received().plus(envelope.sender(), envelope.sequence());
+        Applied<ShardState<S>, Object> result =
+                apply(mailbox.with(received), state.content(), (Command<?>) envelope.command(), meta);
+        Receipt receipt = result.reason() == null ? Receipt.APPLIED : Receipt.REJECTED;
+        return new Applied<>(result.state(), receipt, null, null, result.actions());
+    }
+
+    private static <S> Applied<ShardState<S>, Pauses.Report> paused(
+            ShardState<S> state, Applied<Pauses, Pauses.Report> result) {
+        return new Applied<>(
+                new ShardState<>(state.mailbox().with(result.state()), state.content()),
+                result.reply(),
+                result.reason());
+    }
+}

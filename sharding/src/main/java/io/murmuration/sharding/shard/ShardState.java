@@ -1,0 +1,17 @@
+package io.murmuration.sharding.shard;
+
+import io.murmuration.machine.StateWrapper;
+
+/**
+ * The state of a shard's group.
+ *
+ * @param mailbox its sequence numbers and pauses
+ * @param content the application's state
+ * @param <S> the type of the application's state
+ */
+public record ShardState<S>(Mailbox mailbox, S content) implements StateWrapper<S> {
+    @Override
+    public ShardState<S> withContent(S next) {
+        return new ShardState<>(mailbox, next);
+    }
+}
