@@ -9,9 +9,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -32,12 +35,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Murmuration implements Extension {
     private static final Set<String> HALTED_ROLES = Set.of("forked", "duplicate", "superseded");
+    private static final Set<String> UNJOINED_ROLES = Set.of("recovering", "founding", "waiting");
 
     private final NodeRuntime node;
     private final Map<String, Replica<?>> replicas = new ConcurrentHashMap<>();
     private final Map<String, TypedClient> clients = new ConcurrentHashMap<>();
 
-    /** A client and the types that it was created for. */
+    /** The erasures in progress of replicas that were running. They complete normally whatever their result. */
+    private final Map<String, CompletableFuture<Void>> erasures = new ConcurrentHashMap<>();
+
+    /** A client and the types that it was created for. A {@link RemoteClient} has all types of its machine. */
     private record TypedClient(Class<?> commands, @Nullable Class<?> queries, GroupClient client) {}
 
     private Murmuration(ActorSystem<?> system) {
@@ -105,13 +112,97 @@ public final class Murmuration implements Extension {
     }
 
     /**
+     * Creates a group like {@link #create(Group)}, with its own initial members instead of {@code murmuration.members}.
+     * Call it with the same list on each of them, and {@link #join} after a restart.
+     *
+     * @param group the group's definition
+     * @param initialMembers the names of the first voters, including this node
+     * @param <S> the type of the state
+     * @return the replica
+     * @throws IllegalArgumentException if the list has a blank or repeated name or lacks this node, and as described
+     *     for {@link #start}
+     * @throws IllegalStateException as described for {@link #start}
+     * @since 0.1.0
+     */
+    public <S> Replica<S> create(Group<S> group, List<String> initialMembers) {
+        return create(group, initialMembers, List::of);
+    }
+
+    /**
+     * Creates a group like {@link #create(Group, List)}, with contacts for the time when its members have changed.
+     *
+     * @param group the group's definition
+     * @param initialMembers the names of the first voters, including this node
+     * @param contacts as for {@link #join(Group, Supplier)}
+     * @param <S> the type of the state
+     * @return the replica
+     * @since 0.1.0
+     */
+    public <S> Replica<S> create(Group<S> group, List<String> initialMembers, Supplier<Collection<String>> contacts) {
+        List<String> members = List.copyOf(initialMembers);
+        if (members.isEmpty()
+                || members.stream().anyMatch(String::isBlank)
+                || Set.copyOf(members).size() < members.size()) {
+            throw new IllegalArgumentException("The initial members of group " + group.name() + " are " + members
+                    + ". Name at least one node, each once, as in its murmuration.node.");
+        }
+        group.requireHandlers();
+        return node.place(group, members, contacts, replicas);
+    }
+
+    /**
+     * Starts a replica like {@link #start}, but never bootstraps a new group, whatever {@code murmuration.found} says.
+     * A stored replica resumes. Otherwise the replica waits to be {@linkplain Replica#members() added}, and meanwhile
+     * sends commands and queries to the members.
+     *
+     * @param group the group's definition
+     * @param <S> the type of the state
+     * @return the replica
+     * @throws IllegalArgumentException as described for {@link #start}
+     * @throws IllegalStateException as described for {@link #start}
+     * @since 0.1.0
+     */
+    public <S> Replica<S> join(Group<S> group) {
+        return join(group, List::of);
+    }
+
+    /**
+     * Starts a replica like {@link #join(Group)}, which finds the group faster among many nodes.
+     *
+     * @param group the group's definition
+     * @param contacts supplies the names of a few nodes that are probably members. The replica calls it on
+     *     Murmuration's threads while it knows no leader, so it must not block. Other nodes are asked in turn
+     * @param <S> the type of the state
+     * @return the replica
+     * @since 0.1.0
+     */
+    public <S> Replica<S> join(Group<S> group, Supplier<Collection<String>> contacts) {
+        group.requireHandlers();
+        return node.place(group, null, contacts, replicas);
+    }
+
+    /**
+     * Returns whether this node stores data of a group, without starting it or writing anything. A replica that was
+     * erased, or has never joined its group, does not count. A restored backup and the remains of an interrupted
+     * erasure do.
+     *
+     * @param group the group's name
+     * @return the answer. It fails with an {@link IllegalStateException} if the journal cannot be read
+     * @since 0.1.0
+     */
+    public CompletionStage<Boolean> hasReplica(String group) {
+        Group.requireName(group);
+        return node.hasReplica(group);
+    }
+
+    /**
      * Stops this node's replica of a group, if it is running, and erases its data. The group continues on its other
      * members. After a later {@link #start}, the replica waits to be added as a new member; from feature level 2 on, it
      * never bootstraps. To delete the whole group, call {@link Replica#deleteGroup}.
      *
      * @param group the group's name
      * @return a stage that completes when the data is erased. It fails with an {@link IllegalStateException}, and
-     *     nothing changes, unless the replica has halted or knows that it was removed from the group
+     *     nothing changes, unless the replica has halted, has never joined the group or knows that it was removed
      */
     public CompletionStage<Void> removeReplica(String group) {
         Group.requireName(group);
@@ -120,15 +211,29 @@ public final class Murmuration implements Extension {
             return node.erase(group, false);
         }
         return replica.status()
-                .thenCombine(replica.explain(), (status, explanation) -> {
-                    if (!HALTED_ROLES.contains(status.role())
-                            && explanation.findings().stream()
-                                    .noneMatch(each -> each.kind() == Finding.Kind.NOT_A_MEMBER)) {
-                        throw ReplicaEraser.stillMember(group, status.node());
+                .thenCompose(status -> replica.explain().thenCompose(explanation -> {
+                    if (HALTED_ROLES.contains(status.role())
+                            || explanation.findings().stream()
+                                    .anyMatch(each -> each.kind() == Finding.Kind.NOT_A_MEMBER)) {
+                        return forceRemoveReplica(group);
                     }
-                    return group;
-                })
-                .thenCompose(this::forceRemoveReplica);
+                    boolean unjoined = UNJOINED_ROLES.contains(status.role());
+                    CompletionStage<Boolean> stored =
+                            unjoined ? hasReplica(group) : CompletableFuture.completedFuture(true);
+                    // Not forced, because the replica may be added before it has stopped.
+                    return stored.thenCompose(found -> found
+                            ? CompletableFuture.failedFuture(ReplicaEraser.stillMember(group, status.node()))
+                            : stopAndErase(group, false));
+                }));
+    }
+
+    private CompletionStage<Void> stopAndErase(String group, boolean force) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        erasures.put(group, ended);
+        return stop(group).thenCompose(stopped -> node.erase(group, force)).whenComplete((erased, failure) -> {
+            erasures.remove(group, ended);
+            ended.complete(null);
+        });
     }
 
     /**
@@ -141,9 +246,7 @@ public final class Murmuration implements Extension {
      */
     public CompletionStage<Void> forceRemoveReplica(String group) {
         Group.requireName(group);
-        return replicas.containsKey(group)
-                ? stop(group).thenCompose(stopped -> node.erase(group, true))
-                : node.erase(group, true);
+        return replicas.containsKey(group) ? stopAndErase(group, true) : node.erase(group, true);
     }
 
     /**
@@ -181,6 +284,40 @@ public final class Murmuration implements Extension {
         return clientOf(group, commands, queries);
     }
 
+    /**
+     * Returns a client for a group that runs on other nodes, which can also change its members. It accepts all commands
+     * and queries of the group's machine, and needs no effect handlers. It looks for the group only while it has
+     * requests, so a node can keep thousands. Stop it with {@link #stop} before you start a replica of the group.
+     *
+     * <p>If this node is erasing its replica of the group, the method waits until that has ended.
+     *
+     * @param group the group's definition
+     * @param contacts supplies the names of a few nodes that are probably members. The client calls it on Murmuration's
+     *     threads, so it must not block. If none of them answers, all nodes are asked in turn
+     * @return the client; repeated calls return the same instance, with the first call's contacts
+     * @throws IllegalArgumentException if the settings are invalid or the types cannot be encoded
+     * @throws IllegalStateException if this node has a replica or another kind of client of the group, or is shutting
+     *     down
+     * @since 0.1.0
+     */
+    public RemoteClient client(Group<?> group, Supplier<Collection<String>> contacts) {
+        CompletableFuture<Void> erasure = erasures.get(group.name());
+        if (erasure != null) {
+            erasure.join();
+        }
+        return remoteClientOf(group, contacts);
+    }
+
+    private synchronized RemoteClient remoteClientOf(Group<?> group, Supplier<Collection<String>> contacts) {
+        TypedClient known = clients.get(group.name());
+        if (known != null && known.client() instanceof RemoteClient client) {
+            return client;
+        }
+        RemoteClient client = node.client(group, contacts);
+        clients.put(group.name(), new TypedClient(Object.class, null, client));
+        return client;
+    }
+
     private synchronized GroupClient clientOf(String group, Class<?> commands, @Nullable Class<?> queries) {
         Replica<?> replica = replicas.get(group);
         if (replica != null) {
@@ -191,7 +328,8 @@ public final class Murmuration implements Extension {
             known = new TypedClient(commands, queries, node.client(group, commands, queries));
             clients.put(group, known);
         }
-        if (!known.commands().equals(commands) || !Objects.equals(known.queries(), queries)) {
+        if (!(known.client() instanceof RemoteClient)
+                && (!known.commands().equals(commands) || !Objects.equals(known.queries(), queries))) {
             throw new IllegalStateException(
                     "This node already has a client of group " + group + ", for the commands of "
                             + known.commands().getName()
@@ -237,6 +375,17 @@ public final class Murmuration implements Extension {
      */
     public Collection<Replica<?>> replicas() {
         return List.copyOf(replicas.values());
+    }
+
+    /**
+     * Returns the replica of a group that was started on this node.
+     *
+     * @param group the group's name
+     * @return the replica, or empty if there is none or it has been stopped
+     * @since 0.1.0
+     */
+    public Optional<Replica<?>> replica(String group) {
+        return Optional.ofNullable(replicas.get(group));
     }
 
     /**

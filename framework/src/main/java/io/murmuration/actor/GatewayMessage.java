@@ -57,8 +57,14 @@ public interface GatewayMessage {
      * The members among which the Gateway looks for the leader.
      *
      * @param members the current configuration, as far as this node knows
+     * @param voter false if this replica is joining, leaving or removed, so that its state may not catch up
      */
-    record MembersAre(Members members) implements GatewayMessage {}
+    record MembersAre(Members members, boolean voter) implements GatewayMessage {
+        /** For a voter. */
+        public MembersAre(Members members) {
+            this(members, true);
+        }
+    }
 
     /**
      * The group is closed on this node: all pending and later requests fail.
@@ -106,10 +112,26 @@ public interface GatewayMessage {
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
      * @param outcome completed with the function's result
+     * @param forward resubmits the read as a {@link Query}, on a thread for application code; null for a read function
      */
     record Read(
-            BiFunction<Object, Long, Object> query, boolean local, long askedAt, long deadline, PendingResult outcome)
+            BiFunction<Object, Long, Object> query,
+            boolean local,
+            long askedAt,
+            long deadline,
+            PendingResult outcome,
+            @Nullable Runnable forward)
             implements Asked {
+        /** A read that only this node can answer. */
+        public Read(
+                BiFunction<Object, Long, Object> query,
+                boolean local,
+                long askedAt,
+                long deadline,
+                PendingResult outcome) {
+            this(query, local, askedAt, deadline, outcome, null);
+        }
+
         /**
          * Runs the read, on the Machine's thread. If the function throws, only its caller fails, except that an
          * {@link OutOfMemoryError} is also rethrown.

@@ -49,6 +49,14 @@ public interface GroupMessage {
     /** The replica must stop and read its journal again. */
     record Restart(String why) implements GroupMessage {}
 
+    /**
+     * The Gateway of a client has requests.
+     *
+     * @param until when the last of them will have ended ({@code System.nanoTime})
+     * @param misrouted whether one had to be sent to another node, so that the known members may be stale
+     */
+    record InUse(long until, boolean misrouted) implements GroupMessage {}
+
     /** The backoff after a failure has elapsed. */
     record BackoffEnded() implements GroupMessage {}
 

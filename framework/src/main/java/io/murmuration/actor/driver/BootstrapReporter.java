@@ -38,7 +38,7 @@ final class BootstrapReporter {
     /** Logs each obstacle once. The gateway gets the current one, and passes it on to callers. */
     void reportObstacle(boolean joined) {
         String why = core.obstacle().orElse(null);
-        host.logOnce(why, core.needsOperator());
+        host.logOnce(why, core.needsOperator() && !core.awaitsAddition());
         if (joined || why == null || (why.equals(obstacle) && core.elsewhere().equals(elsewhere))) {
             return;
         }
@@ -52,7 +52,8 @@ final class BootstrapReporter {
     void announce(Members current) {
         if (!current.equals(members)) {
             members = current;
-            host.toGateway(new GatewayMessage.MembersAre(current));
+            host.toGateway(
+                    new GatewayMessage.MembersAre(current, current.voters().contains(core.self())));
         }
     }
 }

@@ -95,9 +95,9 @@ public final class ClientDriver implements Effect.Port {
             // The last message of a stopped election may arrive after ReplicaDown, and nothing would correct it.
             return replicaUp ? core.leaderIs(m.term(), m.leader(), now) : List.of();
         } else if (message instanceof GatewayMessage.MembersAre m) {
-            return core.membersAre(m.members(), now);
+            return core.membersAre(m.members(), m.voter(), now);
         } else if (message instanceof GatewayMessage.AskThese m) {
-            return core.members(m.nodes(), now);
+            return core.onlyMembers(m.nodes(), now);
         } else if (message instanceof ElectionMessage.Gone m) {
             return core.gone(m.node(), now);
         } else if (message instanceof GatewayMessage.GroupIs m) {

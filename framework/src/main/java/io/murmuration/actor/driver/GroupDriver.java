@@ -49,6 +49,11 @@ public final class GroupDriver implements Founding.Port {
         /** The nodes whose addresses are known. */
         Collection<String> nodes();
 
+        /** The nodes that the application expects to be members, or null if the initial members are configured. */
+        default @Nullable Collection<String> suggested() {
+            return null;
+        }
+
         /** Called only after {@link #startActors}. */
         void toLog(LogMessage message);
 
@@ -116,6 +121,7 @@ public final class GroupDriver implements Founding.Port {
     /** Called once, before any message. */
     public void start() {
         core.contacts(host.nodes());
+        core.suggested(host.suggested());
         perform(core.start(journal));
         keepTicking();
     }
@@ -217,6 +223,7 @@ public final class GroupDriver implements Founding.Port {
         if (replica == null) {
             reporter.reportObstacle(false);
             core.contacts(host.nodes());
+            core.suggested(host.suggested());
             perform(core.tick());
         } else if (peers != null && peers.needsTicks()) {
             peers.tick();

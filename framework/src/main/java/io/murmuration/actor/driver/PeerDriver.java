@@ -84,6 +84,7 @@ final class PeerDriver implements PeerPort {
         if (halted != null) {
             halted.tick(host.nodes(), host.nanos());
         } else if (monitor != null) {
+            monitor.suggested(host.suggested(), host.nanos());
             monitor.tick(host.nodes(), host.nanos());
         }
     }

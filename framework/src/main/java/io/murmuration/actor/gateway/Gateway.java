@@ -38,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -68,6 +69,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     /** Pekko's scheduler rejects delays above 248 days, and waking early is harmless. */
     private static final long WAIT_MAX_NANOS = 3_600_000_000_000L;
 
+    private static final String NOT_A_VOTER =
+            "This node is joining or leaving the group, so the voters answer queries.";
+
     private final String group;
     private final String node;
     private final GroupSettings settings;
@@ -80,6 +84,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     private final ClientDriver driver;
     private final CompletionDispatcher completions;
     private final GatewayVerifier verifier;
+    /** Null on a node with a replica. */
+    private final @Nullable UsageReporter usage;
+
     private final Subscriptions subscriptions = new Subscriptions();
 
     private final Long2ObjectHashMap<PendingResult> commands = new Long2ObjectHashMap<>();
@@ -94,6 +101,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
 
     private @Nullable ReplicaRefs replica;
     private MachineActivity activity = new MachineActivity(System::nanoTime);
+    /** The voters as last reported, for the status of a replica that waits to be added. */
+    private List<String> voters = List.of();
+
     private boolean reportsDelays;
     private String role = "recovering";
     private String why = "The replica is being started.";
@@ -139,6 +149,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
                 group, node, settings.founders(), settings.electionTimeout(), settings.gatewayBytesMax());
         this.client = new Client(known.among(BusyGroups.of(context.getSystem())), new SecureRandom());
         client.recovering(evaluator != null);
+        this.usage = evaluator == null
+                ? new UsageReporter(parent::tell, settings.electionTimeout().toNanos(), System.nanoTime())
+                : null;
         this.driver = new ClientDriver(group, node, client, this);
         this.verifier =
                 new GatewayVerifier(group, settings, context.getSelf(), timers, routes, completions, driver::groupId);
@@ -208,6 +221,13 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             verifier.start(asked.deadline(), asked.outcome());
             return;
         }
+        if (usage != null) {
+            usage.request(asked.deadline());
+        }
+        if (client.forwardsQueries() && asked instanceof GatewayMessage.Read read && read.forward() != null) {
+            completions.run(read.forward());
+            return;
+        }
         Request request = new Request(++lastNumber, asked.askedAt(), asked.deadline());
         List<Effect> effects;
         if (asked instanceof GatewayMessage.Ask ask) {
@@ -239,6 +259,8 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         UUID known = driver.groupId();
         if (remoteQueries == null || replica == null || known == null) {
             RemoteQueryHandler.refuse(node, routes, wire, query, why);
+        } else if (client.forwardsQueries()) {
+            RemoteQueryHandler.refuse(node, routes, wire, query, NOT_A_VOTER);
         } else {
             ActorRef<GatewayMessage> self = getContext().getSelf();
             remoteQueries.serve(
@@ -255,7 +277,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
                 new Request(++lastNumber, query.read().askedAt(), query.read().deadline());
         reads.put(request.number(), new PendingRead(query.read(), query.delayed()));
         reportDelaysLater();
-        return perform(client.read(request, System.nanoTime()));
+        driver.perform(client.read(request, System.nanoTime()));
+        passOnQueries();
+        return perform(List.of());
     }
 
     private void reportDelaysLater() {
@@ -284,7 +308,27 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
 
     private Behavior<GatewayMessage> onMembersAre(GatewayMessage.MembersAre news) {
         verifier.observe(news);
-        return drive(news);
+        voters = news.members().votingNodes();
+        driver.receive(news);
+        passOnQueries();
+        return perform(List.of());
+    }
+
+    /** A replica that is not a voter may never apply the index that a pending query waits for. */
+    private void passOnQueries() {
+        if (!client.forwardsQueries()) {
+            return;
+        }
+        Predicate<PendingRead> movable = read -> read != null && (read.isRemote() || read.forward() != null);
+        for (long number : client.withdrawReads(each -> movable.test(reads.get(each)))) {
+            PendingRead read = Objects.requireNonNull(reads.remove(number));
+            Runnable forward = read.forward();
+            if (forward != null) {
+                completions.run(forward);
+            } else {
+                completions.decided(read.outcome(), caller -> caller.fail(new NotAppliedException.Closed(NOT_A_VOTER)));
+            }
+        }
     }
 
     private Behavior<GatewayMessage> onVerifierTick(GatewayVerifier.Tick tick) {
@@ -346,13 +390,21 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     private Behavior<GatewayMessage> onAskStatus(GatewayMessage.AskStatus ask) {
         UUID id = driver.groupId();
         if (replica == null || id == null) {
-            StatusReplies parts = StatusReplies.down(group, id, settings, role, why, settings.founders());
+            StatusReplies parts = StatusReplies.down(group, id, settings, role, why, membersWhileDown());
             ask.parts().complete(parts.with(client.view(System.nanoTime())));
         } else {
             StatusReplies parts = StatusReplies.running(group, id, settings, trouble(), client.view(System.nanoTime()));
             StatusActor.spawn(getContext(), parts, replica, ask.parts());
         }
         return this;
+    }
+
+    /** A replica that can only join has its own name as a placeholder for the initial members. */
+    private List<String> membersWhileDown() {
+        if (role.equals("waiting")) {
+            return voters;
+        }
+        return !settings.mayFound() && settings.founders().equals(List.of(node)) ? voters : settings.founders();
     }
 
     private Behavior<GatewayMessage> onRequestSnapshot(GatewayMessage.RequestSnapshot request) {
@@ -450,6 +502,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     @Override
     public void send(Endpoint endpoint, String to, Wire wire) {
         routes.send(endpoint, to, wire);
+        if (usage != null) {
+            usage.sending(client.detours(), nanos());
+        }
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /** Implements {@link GroupClient} on top of a {@link Gateway}, for a node without a replica. Thread-safe. */
-public final class GatewayClient implements GroupClient {
+public sealed class GatewayClient implements GroupClient permits GatewayRemoteClient {
     private final String group;
     private final RequestSubmitter submitter;
     private final GroupSettings settings;

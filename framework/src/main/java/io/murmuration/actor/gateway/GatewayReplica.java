@@ -19,7 +19,6 @@ import io.murmuration.actor.status.Explainer;
 import io.murmuration.actor.status.ReplicaView;
 import io.murmuration.actor.watch.WatchStreams;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Order;
 import io.murmuration.machine.Changed;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
@@ -140,7 +139,8 @@ public final class GatewayReplica<S> implements Replica<S> {
                         false,
                         call.askedAt(),
                         call.deadline(),
-                        call.outcome()));
+                        call.outcome(),
+                        () -> submitter.forward(query, call)));
     }
 
     /** The reply belongs to the caller, as it does on any other node, so a mutable one is copied. */
@@ -250,7 +250,7 @@ public final class GatewayReplica<S> implements Replica<S> {
 
     @Override
     public Membership members() {
-        return new GatewayMembership(this::order);
+        return new GatewayMembership(submitter::order);
     }
 
     @Override
@@ -260,9 +260,7 @@ public final class GatewayReplica<S> implements Replica<S> {
 
     @Override
     public CompletionStage<MembersView> transferLeadership(String node, Duration timeout) {
-        RequestSubmitter.require(
-                node != null && !node.isBlank(), "A leadership transfer needs the name of the target node.");
-        return order(new Order.HandOver(node), timeout);
+        return submitter.transferLeadership(node, timeout);
     }
 
     @Override
@@ -270,12 +268,7 @@ public final class GatewayReplica<S> implements Replica<S> {
         RequestSubmitter.require(
                 timeout != null && !timeout.isNegative() && !timeout.isZero(), "The timeout must be positive.");
         return DeletionRequest.submit(
-                handle, settings, this::order, CompletionDispatcher.orInline(callerExecutor), timeout);
-    }
-
-    private CompletionStage<MembersView> order(Order order, Duration timeout) {
-        return submitter.call(
-                timeout, call -> new GatewayMessage.Orders(order, call.askedAt(), call.deadline(), call.outcome()));
+                handle, settings, submitter::order, CompletionDispatcher.orInline(callerExecutor), timeout);
     }
 
     @Override

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Tracks a read that a Gateway has not answered yet, to explain a delay. Not thread-safe; owned by that Gateway. */
 final class PendingRead {
     private final GatewayMessage.Read read;
+    private final boolean remote;
 
     /** Set on the Machine's thread. */
     private volatile boolean running;
@@ -30,11 +31,22 @@ final class PendingRead {
 
     PendingRead(GatewayMessage.Read read, @Nullable Consumer<String> remoteCaller) {
         this.read = read;
+        this.remote = remoteCaller != null;
         this.remoteCaller = remoteCaller;
     }
 
     PendingResult outcome() {
         return read.outcome();
+    }
+
+    /** Resubmits the read for another node to answer, or null if it cannot be sent. */
+    @Nullable
+    Runnable forward() {
+        return read.forward();
+    }
+
+    boolean isRemote() {
+        return remote;
     }
 
     boolean isOverdue(long now) {

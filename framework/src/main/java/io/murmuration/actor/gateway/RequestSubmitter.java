@@ -1,6 +1,7 @@
 package io.murmuration.actor.gateway;
 
 import io.murmuration.GroupSettings;
+import io.murmuration.MembersView;
 import io.murmuration.MurmurationException;
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.GatewayMessage;
@@ -15,6 +16,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.Order;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.time.Duration;
@@ -171,21 +173,58 @@ public final class RequestSubmitter {
         require(query != null, "The query is null; pass a query object.");
         Encoded encoded;
         try {
+            encoded = encode(query);
+        } catch (NotAppliedException unsendable) {
+            return refuseQuery(unsendable);
+        }
+        return tell(new GatewayMessage.Query(encoded, now, now + nanos, new PendingResult()));
+    }
+
+    /** Resubmits a query that this node's replica cannot answer, for another node. Runs application code. */
+    void forward(Query<?> query, Call call) {
+        try {
+            if (!inbox.offer(
+                    new GatewayMessage.Query(encode(query), call.askedAt(), call.deadline(), call.outcome()))) {
+                throw overloaded();
+            }
+        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError failure) {
+            CompletionDispatcher completions = new CompletionDispatcher(callerExecutor);
+            completions.decided(call.outcome(), caller -> caller.fail(failure));
+            completions.tell();
+        }
+        String why = stopped;
+        if (why != null) {
+            failUnread(why);
+        }
+    }
+
+    private Encoded encode(Query<?> query) {
+        Encoded encoded;
+        try {
             // A member of an older build refuses a marked query, where it would misread an unmarked one with tags.
             Encodings encodings = codec.encodeForLog(query);
             encoded = Objects.requireNonNullElse(encodings.base(), encodings.exact());
         } catch (Codec.CodecException unencodable) {
-            return refuseQuery(new NotAppliedException.Unsupported(
-                    "Query " + name(query.getClass()) + " cannot be encoded: " + unencodable.getMessage()));
+            throw new NotAppliedException.Unsupported(
+                    "Query " + name(query.getClass()) + " cannot be encoded: " + unencodable.getMessage());
         }
         if (encoded.size() > settings.commandBytesMax()) {
-            return refuseQuery(new NotAppliedException.TooLarge(String.format(
+            throw new NotAppliedException.TooLarge(String.format(
                     Locale.ROOT,
                     "Query of %,d bytes exceeds murmuration.command-bytes-max (%,d); make it smaller.",
                     encoded.size(),
-                    settings.commandBytesMax())));
+                    settings.commandBytesMax()));
         }
-        return tell(new GatewayMessage.Query(encoded, now, now + nanos, new PendingResult()));
+        return encoded;
+    }
+
+    CompletionStage<MembersView> order(Order order, Duration timeout) {
+        return call(timeout, call -> new GatewayMessage.Orders(order, call.askedAt(), call.deadline(), call.outcome()));
+    }
+
+    CompletionStage<MembersView> transferLeadership(String node, Duration timeout) {
+        require(node != null && !node.isBlank(), "A leadership transfer needs the name of the target node.");
+        return order(new Order.HandOver(node), timeout);
     }
 
     /** Submits a request that needs no encoding: a read or an admin request. */

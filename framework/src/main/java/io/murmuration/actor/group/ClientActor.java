@@ -10,18 +10,22 @@ import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.transport.InboundRoutes;
 import io.murmuration.actor.transport.OutboundRoutes;
+import io.murmuration.core.client.ContactLookup;
 import io.murmuration.core.client.Lookup;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Peer;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -36,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the place of the group actor on a node without a replica. It drives {@link Lookup} to find the group, and owns
- * a Gateway that sends all requests to other nodes.
+ * a Gateway that sends all requests to other nodes. A client with contacts ticks only while it is in use.
  */
 public final class ClientActor {
     /** This node repeats its address after this many ticks of T/2, because a restarted member has forgotten it. */
@@ -47,17 +51,33 @@ public final class ClientActor {
     private final String group;
     private final GroupSettings settings;
     private final OutboundRoutes routes;
-    private final Supplier<Collection<String>> contacts;
+    private final Search search;
+    /** Null for a client without contacts. */
+    private final @Nullable ContactLookup directed;
+
     private final ActorRef<GatewayMessage> gateway;
     private final CompletableFuture<String> gatewayStopped = new CompletableFuture<>();
     private final Lookup lookup;
-    /** Bootstrap messages carry an incarnation. A client has no storage, so it uses a random id per instance. */
+    /** A client has no storage, so it announces its address under a random id per instance. */
     private final Peer self;
 
     private final DeduplicatingLogger logger;
-    private boolean asked;
+    private boolean idle;
+    private long usedUntil = System.nanoTime();
     private int ticksSinceAnnouncement;
     private @Nullable String obstacle;
+
+    /**
+     * How a client looks for its group.
+     *
+     * @param nodes supplies the nodes whose addresses are currently known
+     * @param contacts supplies the nodes to ask first, or null if the application has named none
+     * @param found receives the members before any request is sent to them
+     */
+    public record Search(
+            Supplier<Collection<String>> nodes,
+            @Nullable Supplier<Collection<String>> contacts,
+            Consumer<List<String>> found) {}
 
     private ClientActor(
             ActorContext<GroupMessage> context,
@@ -67,14 +87,18 @@ public final class ClientActor {
             Codec codec,
             OutboundRoutes routes,
             InboundRoutes inbound,
-            Supplier<Collection<String>> contacts) {
+            Search search) {
         this.context = context;
         this.timers = timers;
         this.group = group;
         this.settings = settings;
         this.routes = routes;
-        this.contacts = contacts;
-        this.lookup = new Lookup(group, settings.node(), settings.electionTimeout());
+        this.search = search;
+        this.directed = search.contacts() == null
+                ? null
+                : new ContactLookup(group, settings.node(), settings.electionTimeout());
+        this.lookup =
+                directed == null ? new Lookup(group, settings.node(), settings.electionTimeout()) : directed.result();
         this.self = new Peer(settings.node(), UUID.randomUUID());
         this.logger = new DeduplicatingLogger(context.getLog(), group + "/" + settings.node());
         this.gateway = context.spawn(
@@ -94,7 +118,7 @@ public final class ClientActor {
      * @param codec decodes replies
      * @param routes the routes to other nodes
      * @param inbound the paths under which other nodes reach this client
-     * @param contacts supplies the nodes whose addresses are currently known
+     * @param search how to look for the group
      * @param started completed as soon as the Gateway exists
      * @return the actor's behavior
      */
@@ -104,10 +128,10 @@ public final class ClientActor {
             Codec codec,
             OutboundRoutes routes,
             InboundRoutes inbound,
-            Supplier<Collection<String>> contacts,
+            Search search,
             CompletableFuture<GatewayHandle> started) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            ClientActor actor = new ClientActor(context, timers, group, settings, codec, routes, inbound, contacts);
+            ClientActor actor = new ClientActor(context, timers, group, settings, codec, routes, inbound, search);
             GroupRecorder recorder = NodeMetrics.of(context.getSystem()).newRecorder();
             started.complete(new GatewayHandle(actor.gateway, actor.gatewayStopped, recorder));
             return actor.begin();
@@ -116,12 +140,11 @@ public final class ClientActor {
 
     private Behavior<GroupMessage> begin() {
         gateway.tell(new GatewayMessage.ReplicaDown("client", "This client is looking for the group."));
-        timers.startTimerWithFixedDelay(
-                new GroupMessage.Tick(), settings.electionTimeout().dividedBy(2));
-        tick();
+        startTicking();
         return Behaviors.receive(GroupMessage.class)
                 .onMessage(Wire.class, this::on)
                 .onMessage(GroupMessage.Tick.class, due -> tick())
+                .onMessage(GroupMessage.InUse.class, this::inUse)
                 .onMessage(
                         GroupMessage.Stop.class,
                         stop -> GracefulShutdown.end(gateway, "The client of group " + group + " is being stopped."))
@@ -132,20 +155,48 @@ public final class ClientActor {
                 .build();
     }
 
-    private Behavior<GroupMessage> tick() {
-        if (asked) {
-            reportObstacle();
+    private void startTicking() {
+        timers.startTimerWithFixedDelay(
+                new GroupMessage.Tick(), settings.electionTimeout().dividedBy(2));
+        probe();
+    }
+
+    private Behavior<GroupMessage> inUse(GroupMessage.InUse use) {
+        usedUntil = use.until();
+        if (directed != null && idle) {
+            idle = false;
+            directed.resume(System.nanoTime());
+            startTicking();
+        } else if (directed != null && use.misrouted()) {
+            directed.doubt();
+            probe();
         }
-        asked = true;
-        List<String> next = lookup.tick(contacts.get(), System.nanoTime());
+        return Behaviors.same();
+    }
+
+    private Behavior<GroupMessage> tick() {
+        reportObstacle();
+        idle = directed != null && Deadline.due(usedUntil, System.nanoTime());
+        if (idle) {
+            timers.cancel(new GroupMessage.Tick());
+        } else {
+            probe();
+        }
+        return Behaviors.same();
+    }
+
+    private void probe() {
+        List<String> next = directed == null
+                ? lookup.tick(search.nodes().get(), System.nanoTime())
+                : directed.tick(Objects.requireNonNull(search.contacts()).get(), search.nodes(), System.nanoTime());
         if (!next.isEmpty() || ++ticksSinceAnnouncement >= ANNOUNCE_EVERY_TICKS) {
             ticksSinceAnnouncement = 0;
             announceAddress(next);
         }
         for (String node : next) {
-            routes.group(node).tell(new Wire(null, self, new FoundingRpc.AreYouEmpty()));
+            routes.group(node)
+                    .tell(new Wire(null, new Peer(self.node(), FoundingRpc.CLIENT), new FoundingRpc.AreYouEmpty()));
         }
-        return Behaviors.same();
     }
 
     /** Every member replies to this node directly, so each needs its address, even after all have restarted. */
@@ -164,7 +215,7 @@ public final class ClientActor {
     }
 
     private void reportObstacle() {
-        String why = lookup.obstacle();
+        String why = directed == null ? lookup.obstacle() : directed.obstacle();
         if (why != null && !why.equals(obstacle)) {
             logger.tell(why, false);
             gateway.tell(new GatewayMessage.ReplicaDown("client", why));
@@ -176,8 +227,11 @@ public final class ClientActor {
         if (!(wire.body() instanceof FoundingRpc rpc)) {
             return Behaviors.same();
         }
-        Lookup.Known known = lookup.heard(wire.from().node(), rpc, System.nanoTime());
+        long now = System.nanoTime();
+        Lookup.Known known =
+                directed == null ? lookup.heard(wire.from().node(), rpc, now) : directed.heard(wire.from(), rpc, now);
         if (known != null) {
+            search.found().accept(known.nodes());
             context.getLog()
                     .info(
                             "[{}/{}] client found its group id={} members={}",

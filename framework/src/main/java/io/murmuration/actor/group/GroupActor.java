@@ -28,11 +28,13 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -143,6 +145,12 @@ public final class GroupActor implements ReplicaActors.Supervisor {
         pendingHalt = null;
     }
 
+    @Override
+    public @Nullable Collection<String> suggested() {
+        Supplier<Collection<String>> contacts = mode.contacts();
+        return contacts == null ? null : contacts.get();
+    }
+
     private Logger log() {
         return context.actor().getLog();
     }
@@ -189,7 +197,7 @@ public final class GroupActor implements ReplicaActors.Supervisor {
             if (refusal != null) {
                 return refuse(refusal);
             }
-            mode = new StartMode(mode.create(), false);
+            mode = new StartMode(mode.create(), false, mode.contacts());
             members = journal.members();
             Founding core = new Founding(
                     settings.node(),

@@ -59,6 +59,10 @@ final class ReplicaActors implements GroupDriver.Host {
         void joined();
 
         void haltLifted();
+
+        /** See {@link GroupDriver.Host#suggested}. */
+        @Nullable
+        Collection<String> suggested();
     }
 
     private final GroupContext context;
@@ -249,6 +253,11 @@ final class ReplicaActors implements GroupDriver.Host {
     @Override
     public Collection<String> nodes() {
         return context.routes().nodes();
+    }
+
+    @Override
+    public @Nullable Collection<String> suggested() {
+        return supervisor.suggested();
     }
 
     @Override

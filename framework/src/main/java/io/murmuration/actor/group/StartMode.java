@@ -4,6 +4,8 @@ import io.murmuration.GroupSettings;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
+import java.util.Collection;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param create whether the application has asked to create the group, also under the name of a deleted one
  * @param first whether this process was started to bootstrap, and has not started the group before
+ * @param contacts supplies the nodes that the application expects to be members; null unless it places the group
  */
-public record StartMode(boolean create, boolean first) {
+public record StartMode(
+        boolean create, boolean first, @Nullable Supplier<Collection<String>> contacts) {
 
     /** The mode once the replica has joined a live group. */
     StartMode joined() {
-        return new StartMode(false, false);
+        return new StartMode(false, false, contacts);
     }
 
     /** A node whose replica was removed knows that the group exists, whatever its settings say. */

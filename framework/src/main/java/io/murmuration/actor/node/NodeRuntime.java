@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
+import io.murmuration.RemoteClient;
 import io.murmuration.Replica;
 import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.actor.codec.GroupCodec;
@@ -13,28 +14,38 @@ import io.murmuration.actor.gateway.BusyGroups;
 import io.murmuration.actor.gateway.DeletionProgress;
 import io.murmuration.actor.gateway.GatewayClient;
 import io.murmuration.actor.gateway.GatewayHandle;
+import io.murmuration.actor.gateway.GatewayRemoteClient;
 import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.actor.gateway.RequestSubmitter;
 import io.murmuration.actor.group.ClientActor;
 import io.murmuration.actor.group.GroupActor;
 import io.murmuration.actor.group.ReplicaEraser;
+import io.murmuration.actor.group.ReplicaProbe;
 import io.murmuration.actor.group.ReplicaRemoval;
 import io.murmuration.actor.group.StartMode;
 import io.murmuration.actor.metrics.GroupProbe;
 import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.replica.NodeMemoryBudget;
+import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.Codec;
+import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -42,6 +53,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts a node's actors and creates the replicas and clients that callers use. Thread-safe; one per ActorSystem. */
 public final class NodeRuntime {
@@ -50,10 +63,15 @@ public final class NodeRuntime {
 
     private static final String MEMBERS = "murmuration.members";
 
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
+
     private final Set<String> failed = ConcurrentHashMap.newKeySet();
 
     /** Only with {@code murmuration.found = once}: the groups that this process has started. */
     private final Set<String> startedOnce = ConcurrentHashMap.newKeySet();
+
+    /** Checking a machine's types is slow, and many groups may share one machine. Lives as long as the machine. */
+    private final Map<StateMachine<?>, Codec> codecs = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final ActorSystem<?> system;
     private final NodeMetrics metrics;
@@ -95,11 +113,90 @@ public final class NodeRuntime {
      */
     public <S> Replica<S> start(Group<S> group, boolean create, Map<String, Replica<?>> running) {
         GroupSettings settings = GroupSettings.from(system.settings().config());
-        // Load these here, so that an invalid setting fails the caller.
+        Codec codec = checked(group);
+        StartMode mode = new StartMode(create, settings.foundsOnce() && startedOnce.add(group.name()), null);
+        return start(group, settings, codec, mode, running);
+    }
+
+    /**
+     * Starts a replica regardless of {@code murmuration.members} and {@code murmuration.found}.
+     *
+     * @param group the group
+     * @param initialMembers the members to create the group with, or null to only join it
+     * @param contacts supplies the nodes that are expected to be members
+     * @param running as for {@link #start}
+     * @param <S> the type of the state
+     * @return the replica
+     */
+    public <S> Replica<S> place(
+            Group<S> group,
+            @Nullable List<String> initialMembers,
+            Supplier<Collection<String>> contacts,
+            Map<String, Replica<?>> running) {
+        GroupSettings settings = placedSettings(initialMembers);
+        if (!settings.founders().contains(settings.node())) {
+            throw new IllegalArgumentException("This node, " + settings.node() + ", is not among the initial members "
+                    + initialMembers + " of group " + group.name() + ". Call join instead, and add the node.");
+        }
+        StartMode mode = new StartMode(initialMembers != null, false, guarded(group.name(), contacts));
+        return start(group, settings, checked(group), mode, running);
+    }
+
+    /** Without initial members, this node's name serves as a placeholder. */
+    private GroupSettings placedSettings(@Nullable List<String> initialMembers) {
+        Config config = system.settings().config();
+        List<String> members = initialMembers == null ? List.of(config.getString("murmuration.node")) : initialMembers;
+        return GroupSettings.from(config.withValue(MEMBERS, ConfigValueFactory.fromIterable(members))
+                .withValue("murmuration.found", ConfigValueFactory.fromAnyRef("never")));
+    }
+
+    /** The supplier runs in the group's actor, which must survive it. Contacts only speed up a search. */
+    private static Supplier<Collection<String>> guarded(String group, Supplier<Collection<String>> contacts) {
+        Objects.requireNonNull(contacts, "The supplier of contacts is null; pass List::of for none.");
+        AtomicBoolean warned = new AtomicBoolean();
+        return () -> {
+            try {
+                return List.copyOf(contacts.get());
+            } catch (RuntimeException failure) {
+                if (!warned.getAndSet(true)) {
+                    LOG.warn("[{}] the supplier of contacts failed, so all nodes are asked in turn", group, failure);
+                }
+                return List.of();
+            }
+        };
+    }
+
+    /** Returns the group's codec. An invalid setting or type fails the caller here, and not an actor later. */
+    private Codec checked(Group<?> group) {
         NodeMemoryBudget.of(system);
         BusyGroups.of(system);
-        Codec codec = GroupCodec.forGroup(system, group);
-        StartMode mode = new StartMode(create, settings.foundsOnce() && startedOnce.add(group.name()));
+        Codec codec = codecs.get(group.machine());
+        if (codec == null) {
+            codec = GroupCodec.forGroup(system, group);
+            codecs.put(group.machine(), codec);
+        }
+        return codec;
+    }
+
+    /**
+     * Finds out whether this node stores a replica.
+     *
+     * @param group the group's name
+     * @return completed on a thread that may block
+     */
+    public CompletionStage<Boolean> hasReplica(String group) {
+        try {
+            return ReplicaProbe.start(system, group, clientSettings())
+                    .whenCompleteAsync(
+                            (found, failure) -> {},
+                            CompletionDispatcher.orInline(CompletionDispatcher.threads(system)));
+        } catch (IllegalStateException stopped) {
+            return CompletableFuture.failedFuture(new IllegalStateException("This node has been stopped.", stopped));
+        }
+    }
+
+    private <S> Replica<S> start(
+            Group<S> group, GroupSettings settings, Codec codec, StartMode mode, Map<String, Replica<?>> running) {
         DeletionProgress deletion = new DeletionProgress();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         // Runs on the GroupActor's thread, so that the stop cannot hit a later start of the same name.
@@ -134,7 +231,7 @@ public final class NodeRuntime {
      * @return completed when its data is gone, on a thread that may block
      */
     public CompletionStage<Void> erase(String group, boolean force) {
-        GroupSettings settings = GroupSettings.from(system.settings().config());
+        GroupSettings settings = clientSettings();
         ReplicaEraser.Reason reason = new ReplicaEraser.Reason(0, force);
         CompletableFuture<Void> erased = new CompletableFuture<>();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -171,18 +268,51 @@ public final class NodeRuntime {
         List<Class<?>> asked = SealedTypes.members(commands);
         Codec codec =
                 GroupCodec.forClient(system, group, asked, queries == null ? List.of() : SealedTypes.members(queries));
+        RequestSubmitter submitter = startClient(
+                group,
+                settings,
+                codec,
+                asked,
+                routes -> new ClientActor.Search(contactsOf(settings, routes::nodes), null, members -> {}));
+        return new GatewayClient(group, submitter, settings);
+    }
+
+    /**
+     * Creates a client that has the codec of the group's machine, and is idle between requests.
+     *
+     * @param group the group
+     * @param contacts supplies the nodes to ask first
+     * @return the client
+     */
+    public RemoteClient client(Group<?> group, Supplier<Collection<String>> contacts) {
+        GroupSettings settings = placedSettings(null);
+        Supplier<Collection<String>> first = guarded(group.name(), contacts);
+        AtomicReference<List<String>> members = new AtomicReference<>(List.of());
+        RequestSubmitter submitter = startClient(
+                group.name(),
+                settings,
+                checked(group),
+                group.machine().commands(),
+                routes -> new ClientActor.Search(routes::nodes, first, members::set));
+        return new GatewayRemoteClient(group.name(), submitter, settings, () -> Objects.requireNonNull(members.get()));
+    }
+
+    private RequestSubmitter startClient(
+            String group,
+            GroupSettings settings,
+            Codec codec,
+            Collection<Class<?>> commands,
+            Function<OutboundRoutes, ClientActor.Search> search) {
         CompletableFuture<GatewayHandle> gateway = new CompletableFuture<>();
         actor.tell(new NodeActor.StartGroup(
                 group,
                 settings.dispatcher(),
-                (routes, inbound) -> ClientActor.create(
-                        group, settings, codec, routes, inbound, contactsOf(settings, routes::nodes), gateway),
+                (routes, inbound) ->
+                        ClientActor.create(group, settings, codec, routes, inbound, search.apply(routes), gateway),
                 gateway));
         GatewayHandle handle = await(gateway);
         addToMetrics(group, true, handle);
-        RequestSubmitter submitter =
-                new RequestSubmitter(group, handle, asked, codec, settings, CompletionDispatcher.threads(system));
-        return new GatewayClient(group, submitter, settings);
+        return new RequestSubmitter(group, handle, commands, codec, settings, CompletionDispatcher.threads(system));
     }
 
     /** Returns the action that removes the group's series. */

@@ -8,6 +8,7 @@ import io.murmuration.core.model.Order;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +29,13 @@ public final class Client {
     private final RandomGenerator random;
     private final AdminRequestTracker adminRequests;
     private final String group;
-    /** Created on the first remote query. Only a node without a replica sends those. */
+    /** Created on the first remote query. Only a node that is not a voter sends those. */
     private @Nullable QueryTracker queries;
 
     private List<String> nodes;
 
     private boolean joined;
+    private boolean voter = true;
     private boolean flushing;
     private String whyDown = RECOVERING;
     private @Nullable String closed;
@@ -140,10 +142,41 @@ public final class Client {
         QueryTracker known = queries;
         if (known == null) {
             known = new QueryTracker(settings, new UUID(random.nextLong(), random.nextLong()));
-            known.nodes(nodes);
             queries = known;
+            aimQueries();
         }
         return known;
+    }
+
+    /** A joining replica replays old configurations, so it prefers the leader to the members that it knows. */
+    private void aimQueries() {
+        if (queries != null) {
+            List<String> others =
+                    nodes.stream().filter(name -> !name.equals(settings.node())).toList();
+            queries.nodes(voter || others.isEmpty() ? nodes : others);
+            String leader = search.elected();
+            queries.prefer(settings.node().equals(leader) ? null : leader);
+        }
+    }
+
+    /** {@return whether this node's replica is not a voter, so that its typed queries belong on other nodes} */
+    public boolean forwardsQueries() {
+        return !voter;
+    }
+
+    /**
+     * Gives up pending reads without completing them, so that the caller can resubmit them as queries.
+     *
+     * @param which selects reads by their numbers
+     * @return the numbers of the withdrawn reads, in ascending order
+     */
+    public List<Long> withdrawReads(LongPredicate which) {
+        return reads.withdraw(which);
+    }
+
+    /** {@return a counter that changes whenever a request has to be sent to another node} */
+    public long detours() {
+        return search.turns() + (queries == null ? 0 : queries.retries());
     }
 
     /**
@@ -159,10 +192,27 @@ public final class Client {
         }
         nodes = List.copyOf(members);
         search.members(nodes);
-        if (queries != null) {
-            queries.nodes(nodes);
-        }
+        aimQueries();
         return proceed(now, new ArrayList<>());
+    }
+
+    /**
+     * Updates the nodes like {@link #members}, and stops waiting for those that have left: an erased replica does not
+     * even refuse a request.
+     *
+     * @param members the names of the members, as one of them has reported
+     * @param now the monotonic clock
+     * @return the effects to perform
+     */
+    public List<Effect> onlyMembers(List<String> members, long now) {
+        List<String> former = nodes;
+        List<Effect> out = new ArrayList<>(members(members, now));
+        for (String node : former) {
+            if (!nodes.contains(node)) {
+                out.addAll(gone(node, now));
+            }
+        }
+        return out;
     }
 
     /**
@@ -236,6 +286,7 @@ public final class Client {
      */
     public List<Effect> leaderIs(long term, @Nullable String leader, long now) {
         search.heard(term, leader);
+        aimQueries();
         return proceed(now, new ArrayList<>());
     }
 
@@ -281,6 +332,19 @@ public final class Client {
      * @return the effects to perform
      */
     public List<Effect> membersAre(Members members, long now) {
+        return membersAre(members, true, now);
+    }
+
+    /**
+     * Updates the configuration and this replica's place in it.
+     *
+     * @param members the current configuration as this node knows it
+     * @param votes false if this replica is joining, leaving or removed
+     * @param now the monotonic clock
+     * @return the effects to perform
+     */
+    public List<Effect> membersAre(Members members, boolean votes, long now) {
+        voter = votes;
         return members(members.votingNodes(), now);
     }
 

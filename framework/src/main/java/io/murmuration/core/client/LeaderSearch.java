@@ -54,6 +54,12 @@ final class LeaderSearch {
         return known;
     }
 
+    /** The leader that this node's Election reports, or null. */
+    @Nullable
+    String elected() {
+        return elected;
+    }
+
     /** A counter that changes whenever all pending requests must be resent. */
     long turns() {
         return turns;

@@ -27,6 +27,7 @@ public final class Lookup {
     /** How long a group must be unconfirmed before another of the same name can replace it, in T. */
     static final int FORGET = 40;
 
+    private static final int GRACE = 4;
     private static final int NAMED_MAX = 10;
 
     private final String group;
@@ -94,6 +95,22 @@ public final class Lookup {
             }
         }
         return asked;
+    }
+
+    /** Records a round of probes that the caller has chosen. */
+    void asking(Collection<String> nodes) {
+        empty.retainAll(nodes);
+        silent.clear();
+        nodes.stream().filter(name -> !empty.contains(name)).forEach(silent::add);
+    }
+
+    /** A group that was not asked has not been silent: it gets a few T to answer before another can replace it. */
+    void resume(long now) {
+        confirmedAt = now - Math.min(now - confirmedAt, (FORGET - GRACE) * tNanos);
+    }
+
+    boolean isOf(UUID named) {
+        return named.equals(id);
     }
 
     /**

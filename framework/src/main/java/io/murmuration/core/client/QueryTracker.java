@@ -12,10 +12,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +46,9 @@ final class QueryTracker {
     private final TreeSet<Asked> timers = new TreeSet<>(Asked.BY_TIMER);
 
     private List<String> nodes;
+    private @Nullable String preferred;
     private int turn;
+    private long retries;
     /** Until when each node is skipped. Bounded by the list of nodes. */
     private final Map<String, Long> avoided = new HashMap<>();
 
@@ -106,7 +110,25 @@ final class QueryTracker {
     /** Updates the nodes that queries are sent to. */
     void nodes(List<String> now) {
         nodes = List.copyOf(now);
-        avoided.keySet().retainAll(nodes);
+        avoided.keySet().removeIf(node -> !isTarget(node));
+    }
+
+    /** Sets the node to try first. Queries that wait for another node, which may have left long ago, go to it too. */
+    void prefer(@Nullable String node) {
+        boolean news = node != null && !node.equals(preferred);
+        preferred = node;
+        if (news) {
+            resend(asked -> !Objects.equals(asked.node, node));
+        }
+    }
+
+    private boolean isTarget(String node) {
+        return nodes.contains(node) || node.equals(preferred);
+    }
+
+    /** How often a query was sent again. */
+    long retries() {
+        return retries;
     }
 
     // ---- sending
@@ -122,6 +144,7 @@ final class QueryTracker {
             asked.waiting = true;
             unsent.remove(asked.request.number());
             schedule(asked, now + ((2 * settings.tNanos()) << Math.min(asked.tries, DOUBLINGS_MAX)));
+            retries += Math.min(asked.tries, 1);
             asked.tries++;
             long timeoutMillis = Math.max(1, (asked.request.deadline() - now) / 1_000_000);
             out.add(new Effect.SendQuery(
@@ -131,6 +154,10 @@ final class QueryTracker {
 
     /** The next node that is not being skipped, preferably not the one that was tried last. */
     private String next(Asked asked, long now) {
+        String first = preferred;
+        if (first != null && !first.equals(asked.node) && maySend(first, now)) {
+            return first;
+        }
         for (int i = 0; i < nodes.size(); i++) {
             String node = inTurn();
             if (!node.equals(asked.node) && maySend(node, now)) {
@@ -160,7 +187,7 @@ final class QueryTracker {
     }
 
     private void avoid(String node, long now) {
-        if (nodes.contains(node)) {
+        if (isTarget(node)) {
             avoided.put(node, now + AVOIDED_FOR * settings.tNanos());
         }
     }
@@ -263,8 +290,12 @@ final class QueryTracker {
     /** Resends this node's unanswered queries to other nodes. */
     void gone(String node, long now) {
         avoid(node, now);
+        resend(asked -> node.equals(asked.node));
+    }
+
+    private void resend(Predicate<Asked> which) {
         for (Asked asked : List.copyOf(timers)) {
-            if (asked.waiting && node.equals(asked.node)) {
+            if (asked.waiting && which.test(asked)) {
                 timers.remove(asked);
                 asked.waiting = false;
                 unsent.put(asked.request.number(), asked);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +106,18 @@ final class ReadTracker {
                 query(0, List.of(read), out);
             }
         }
+    }
+
+    /** Removes the selected reads, and returns their numbers. */
+    List<Long> withdraw(LongPredicate which) {
+        List<Long> numbers = new ArrayList<>();
+        for (Read read : open.all()) {
+            if (which.test(read.request.number())) {
+                remove(read);
+                numbers.add(read.request.number());
+            }
+        }
+        return numbers;
     }
 
     void recovering(boolean now) {

@@ -31,6 +31,17 @@ final class BootstrapMessages {
                         + " must be the same on all nodes.";
     }
 
+    static String creating(List<String> missing) {
+        return missing.isEmpty()
+                ? founding(missing)
+                : "The group is created once every initial member has started it; still missing: "
+                        + String.join(", ", missing) + ".";
+    }
+
+    static String joining(String node) {
+        return node + " has no data of this group, and is looking for its members in order to be added.";
+    }
+
     static String notAdded(String node) {
         return "The group exists without " + node + "; it waits to be added.";
     }
@@ -45,9 +56,9 @@ final class BootstrapMessages {
                 + " members().replace(\"" + node + "\") to replace the lost disk with this one." + orRun(node);
     }
 
-    static String anotherGroup(String node, UUID own, UUID other) {
+    static String anotherGroup(String node, UUID own, UUID other, boolean configured) {
         return "Another group of this name exists: " + other + ", while " + node + " belongs to " + own
-                + ". Compare murmuration.members on all nodes.";
+                + (configured ? ". Compare murmuration.members on all nodes." : ". Erase the replicas of one of them.");
     }
 
     static String stranger(Peer known, Peer from) {

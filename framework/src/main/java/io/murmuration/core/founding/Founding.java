@@ -8,6 +8,7 @@ import io.murmuration.core.model.FoundingRpc.Invited;
 import io.murmuration.core.model.FoundingRpc.Knows;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.ProbeRotation;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.StoreRecord;
@@ -111,6 +112,9 @@ public final class Founding {
     /** As on a client, another group of this name takes the place of one that nobody has confirmed for 40 T. */
     private static final int FORGET_TICKS = 80;
 
+    /** A node that the application has placed looks further once no member has answered for this many ticks. */
+    private static final int SILENT_TICKS = 2;
+
     /** Names come from other nodes, so their number needs a bound. */
     private static final int WITH_BACKUP_MAX = 64;
 
@@ -139,6 +143,15 @@ public final class Founding {
     private int unconfirmedTicks;
     private @Nullable String obstacle;
     private final KnownNodes contacts = new KnownNodes();
+
+    /** Null unless the application places the group; see {@link #suggested}. */
+    private @Nullable List<String> suggested;
+
+    private final ProbeRotation rotation;
+    /** The voters of the group that exists elsewhere, according to the last voter that answered. */
+    private List<String> voters = List.of();
+
+    private boolean notAdded;
 
     /** Null unless this node holds a restored backup and has not joined a group. */
     private @Nullable RestoredMembers restored;
@@ -170,6 +183,7 @@ public final class Founding {
         this.prepared = incarnation != null;
         this.self = new Peer(node, incarnation != null ? incarnation : fresh);
         this.newGroupId = newGroupId;
+        this.rotation = new ProbeRotation(self.incarnation().hashCode());
     }
 
     /**
@@ -228,6 +242,16 @@ public final class Founding {
         contacts.are(known, node, others);
     }
 
+    /**
+     * Names the nodes that the application expects to be members. A group that it places may be one of thousands on
+     * hundreds of nodes, so only a node that is about to bootstrap asks them all at once. May precede {@link #start}.
+     *
+     * @param nodes their names, or null for a group whose initial members are configured
+     */
+    public void suggested(@Nullable Collection<String> nodes) {
+        suggested = nodes == null ? null : List.copyOf(nodes);
+    }
+
     /** Repeats the requests. The shell calls it every T/2 until the node has joined. */
     public List<Effect> tick() {
         unconfirmedTicks = Math.min(unconfirmedTicks + 1, FORGET_TICKS);
@@ -256,7 +280,12 @@ public final class Founding {
                 restored.heardGroup(from, known.group());
                 return List.of();
             }
-            return heardOf(known.group(), known.members(), known.founded());
+            List<Effect> effects = heardOf(known.group(), known.members(), known.founded());
+            if (known.group().equals(elsewhere)
+                    && (voters.isEmpty() || known.members().votingNodes().contains(from))) {
+                voters = known.members().votingNodes();
+            }
+            return effects;
         }
         if (rpc instanceof Invited invited) {
             Members named = new Members(List.of(), List.of(), List.of(invited.you()));
@@ -290,13 +319,17 @@ public final class Founding {
         if (!withBackup.isEmpty()) {
             return Optional.of(BootstrapMessages.lacksBackup(node, withBackup));
         }
+        if (!founds && first && suggested != null) {
+            return Optional.of(BootstrapMessages.joining(node));
+        }
         if (!founds) {
             return Optional.of(
                     first ? BootstrapMessages.notBootstrapped(node) : BootstrapMessages.notFounded(node, others));
         }
         List<String> missing =
                 others.stream().filter(other -> !empty.containsKey(other)).toList();
-        return Optional.of(BootstrapMessages.founding(missing));
+        return Optional.of(
+                suggested == null ? BootstrapMessages.founding(missing) : BootstrapMessages.creating(missing));
     }
 
     /**
@@ -306,6 +339,11 @@ public final class Founding {
      */
     public boolean needsOperator() {
         return obstacle != null || (restored != null && restored.hasConflict());
+    }
+
+    /** {@return whether the obstacle is only that the application, which places the group, has yet to add this node} */
+    public boolean awaitsAddition() {
+        return suggested != null && group == null && notAdded;
     }
 
     /**
@@ -327,7 +365,7 @@ public final class Founding {
      */
     public Optional<String> stranger(Peer from) {
         return members.named(from.node())
-                .filter(known -> !known.equals(from))
+                .filter(known -> !known.equals(from) && !isClient(from))
                 .map(known -> BootstrapMessages.stranger(known, from));
     }
 
@@ -369,9 +407,13 @@ public final class Founding {
             boolean same = group != null && group.getMostSignificantBits() == backup.origin();
             return same ? Optional.of(new Peer(from.node(), backup.incarnation())) : Optional.empty();
         }
-        boolean ours = rpc instanceof AreYouEmpty
+        boolean ours = (rpc instanceof AreYouEmpty && !isClient(from))
                 || (rpc instanceof Knows known && known.group().equals(group));
         return ours ? Optional.of(from) : Optional.empty();
+    }
+
+    private static boolean isClient(Peer from) {
+        return from.incarnation().equals(FoundingRpc.CLIENT);
     }
 
     private List<Effect> persist(StoreRecord record) {
@@ -418,9 +460,20 @@ public final class Founding {
         if (complete()) {
             return found();
         }
-        return Stream.concat(others.stream(), contacts.ask().stream())
+        return Stream.concat(others.stream(), furtherNodes())
+                .distinct()
+                .filter(other -> !other.equals(node))
                 .map(other -> (Effect) new Send(other, new AreYouEmpty()))
                 .toList();
+    }
+
+    private Stream<String> furtherNodes() {
+        if (suggested == null || (founds && obstacle == null)) {
+            return contacts.ask().stream();
+        }
+        Stream<String> likely = Stream.concat(suggested.stream(), voters.stream());
+        boolean answered = elsewhere != null && unconfirmedTicks <= SILENT_TICKS;
+        return answered ? likely : Stream.concat(likely, rotation.next(contacts.names()).stream());
     }
 
     private boolean complete() {
@@ -470,7 +523,7 @@ public final class Founding {
     private List<Effect> heardOf(UUID known, Members named, Members atZero) {
         if (group != null || inFlight != null) {
             if (group != null && !group.equals(known)) {
-                obstacle = BootstrapMessages.anotherGroup(node, group, known);
+                obstacle = BootstrapMessages.anotherGroup(node, group, known, suggested == null);
             }
             return List.of();
         }
@@ -485,6 +538,7 @@ public final class Founding {
             elsewhere = known;
             unconfirmedTicks = 0;
         }
+        notAdded = named.named(node).isEmpty();
         obstacle = named.named(node)
                 .map(old -> BootstrapMessages.lostDisk(old, self))
                 .orElse(BootstrapMessages.notAdded(node));

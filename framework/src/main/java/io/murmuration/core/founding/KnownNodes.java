@@ -31,6 +31,11 @@ final class KnownNodes {
         return List.copyOf(names);
     }
 
+    /** All of them, without starting a round. */
+    Collection<String> names() {
+        return names;
+    }
+
     /** Whether bootstrap has waited long enough for these nodes. */
     boolean asked() {
         return names.isEmpty() || rounds > ROUNDS;

@@ -8,6 +8,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Predecessors;
+import io.murmuration.core.model.ProbeRotation;
 import io.murmuration.core.model.Recovered;
 import java.util.Collection;
 import java.util.List;
@@ -47,6 +48,10 @@ public final class PeerMonitor {
     /** Voters that other nodes have reported, one of which may be the leader. */
     private final Set<String> hints = new TreeSet<>();
 
+    private final ProbeRotation rotation;
+    /** Null unless the application places the group. */
+    private @Nullable Set<String> suggested;
+
     private Members members;
     private int featureLevel;
     private Predecessors predecessors;
@@ -77,6 +82,7 @@ public final class PeerMonitor {
         this.probes = probes;
         this.port = port;
         this.others = new OtherGroups(timeoutNanos);
+        this.rotation = new ProbeRotation(self.incarnation().hashCode());
         this.startProbeAt = now;
         resetProbes(now);
     }
@@ -159,6 +165,21 @@ public final class PeerMonitor {
     }
 
     /**
+     * Names the nodes that the application expects to be members. All members that the log names may have left a group
+     * that it places, so a replica without a leader keeps asking these nodes, and all others in turn.
+     *
+     * @param nodes their names, or null for a group whose initial members are configured
+     * @param now the monotonic clock
+     */
+    public void suggested(@Nullable Collection<String> nodes, long now) {
+        Set<String> current = nodes == null ? null : new TreeSet<>(nodes);
+        if (suggested != null && !suggested.equals(current)) {
+            probeAt = now;
+        }
+        suggested = current;
+    }
+
+    /**
      * Expires old reports and sends the probes that are due.
      *
      * @param contacts the nodes whose addresses are known
@@ -171,14 +192,24 @@ public final class PeerMonitor {
         if (probes && startProbes > 0 && Deadline.due(startProbeAt, now)) {
             startProbes--;
             startProbeAt = now + PROBE_TIMEOUTS * timeout;
-            new TreeSet<>(contacts)
-                    .stream().filter(node -> members.named(node).isEmpty()).forEach(this::probe);
+            probeOutsiders(contacts);
         }
         if (probes && !hasLeader && Deadline.due(probeAt, now)) {
             pause = Math.min(2 * pause, PROBE_TIMEOUTS_MAX * timeout);
             probeAt = now + pause;
             askAround();
+            if (suggested != null) {
+                probeOutsiders(contacts);
+            }
         }
+    }
+
+    private void probeOutsiders(Collection<String> contacts) {
+        Set<String> nodes = new TreeSet<>(suggested == null ? contacts : suggested);
+        if (suggested != null && !hasLeader) {
+            nodes.addAll(rotation.next(contacts));
+        }
+        nodes.stream().filter(node -> members.named(node).isEmpty()).forEach(this::probe);
     }
 
     private void askAround() {

@@ -7,6 +7,12 @@ import java.util.UUID;
  * report forks and deletion.
  */
 public sealed interface FoundingRpc extends Rpc {
+    /**
+     * The incarnation under which a client sends {@link AreYouEmpty}. A leader must not add it as the node's replica,
+     * which may be about to take the client's place.
+     */
+    UUID CLIENT = new UUID(0x636c69656e74L, 0);
+
     /** Asks whether the receiver has ever taken part in this group. */
     record AreYouEmpty() implements FoundingRpc {}
 
