@@ -38,6 +38,7 @@ public final class StateMachine<S> {
     private final List<Observer> observers;
     private final Set<Class<?>> withoutReply;
     private final List<Class<?>> relayed;
+    private final @Nullable StateMachine<S> origin;
     /** What a derived machine is without the observers of its origin; otherwise null. */
     private final @Nullable StateMachine<S> silent;
 
@@ -52,6 +53,7 @@ public final class StateMachine<S> {
         this.folds = Collections.unmodifiableMap(new LinkedHashMap<>(built.folds));
         this.answers = Collections.unmodifiableMap(new LinkedHashMap<>(built.answers));
         this.relayed = List.copyOf(built.relayed);
+        this.origin = null;
         this.silent = null;
     }
 
@@ -63,6 +65,7 @@ public final class StateMachine<S> {
         this.folds = other.folds;
         this.answers = other.answers;
         this.relayed = other.relayed;
+        this.origin = other.origin();
         this.silent = silent;
     }
 
@@ -248,6 +251,16 @@ public final class StateMachine<S> {
     public StateMachine<S> startingAt(S state) {
         return new StateMachine<>(
                 this, Objects.requireNonNull(state, "The initial state must not be null."), observers, silent);
+    }
+
+    /**
+     * Returns the state machine that the builder returned. Its copies have the same types, so they can share a codec.
+     *
+     * @return the machine of which this one is a copy, or else this one
+     * @since 0.1.0
+     */
+    public StateMachine<S> origin() {
+        return origin == null ? this : origin;
     }
 
     /**
