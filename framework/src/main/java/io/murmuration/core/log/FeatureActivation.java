@@ -60,7 +60,7 @@ final class FeatureActivation {
 
     void announced(Peer peer, Support support, long now) {
         announced.put(peer, support);
-        // It may have missed the current round, and will not announce again while the group is quiescent.
+        // It may have missed the current round, and should not have to announce again.
         silentRounds.remove(peer);
         blockedAt = NOT_BLOCKED;
         step(now);

@@ -54,7 +54,7 @@ final class Replication {
     private final TreeMap<Peer, Progress> followers = new TreeMap<>();
     /** The number of incarnations tracked so far, by node name. */
     private final Map<String, Long> incarnations = new HashMap<>();
-    /** Whether the group is quiescent. Idle followers are then sent nothing, because Election notices restarts. */
+    /** Whether the group is quiescent. Idle followers then need no reminders, because Election notices restarts. */
     private boolean quiescent;
 
     Replication(LogState state, Epoch epoch, long now) {
@@ -332,8 +332,11 @@ final class Replication {
         return at;
     }
 
+    /** Followers announce what they allow only in response, so a pending activation needs reminders in any case. */
     private long reminderAt(Progress progress) {
-        return quiescent ? Deadline.NEVER : progress.reminderAt(REMINDER_TIMEOUTS * timeout());
+        boolean silent =
+                quiescent && !Support.of(state.settings().capabilities()).raises(state.members());
+        return silent ? Deadline.NEVER : progress.reminderAt(REMINDER_TIMEOUTS * timeout());
     }
 
     private void again(Progress progress, long now) {

@@ -129,6 +129,21 @@ class FeatureActivationTest {
     }
 
     @Test
+    void keepsPromptingForAnnouncementsWhileQuiescent() {
+        ReplicatedLog pending = leader(THREE, 1);
+        ReplicatedLog active = leader(THREE.withFeatureLevel(1), 1);
+        for (ReplicatedLog log : List.of(pending, active)) {
+            log.wake(T / 2);
+            long sequence = 2;
+            THREE.othersThan(peer("l")).forEach(other -> log.receive(other, new Matched(TERM, sequence, 1), T / 2));
+            log.doze(true, T);
+        }
+
+        assertThat(sent(pending.wake(10 * T), "b", LogRpc.AppendEntries.class)).hasSize(1);
+        assertThat(sent(active.wake(10 * T), "b", LogRpc.AppendEntries.class)).isEmpty();
+    }
+
+    @Test
     void repeatsALostAnnouncementSoon() {
         ReplicatedLog log = log("a", THREE, 1);
         LogRpc probe = Logs.append(TERM, 1, EntryId.NONE, List.of(), 0);

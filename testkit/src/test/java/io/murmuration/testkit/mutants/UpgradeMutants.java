@@ -36,6 +36,16 @@ final class UpgradeMutants {
                         .patch(ACTIVATION, "silentRounds.remove(peer);", "silentRounds.clear();")
                         .caughtByUnitTest("io.murmuration.core.log.FeatureActivationTest"
                                 + "#stopsWaitingForASilentMemberWhileAnotherKeepsAnnouncing"),
+                Mutant.of(
+                                "a quiescent leader prompts no announcement",
+                                "feature levels",
+                                "one lost message keeps an idle group at its old level")
+                        .patch(
+                                "core/log/Replication.java",
+                                "return silent ? Deadline.NEVER",
+                                "return quiescent ? Deadline.NEVER")
+                        .caughtByUnitTest("io.murmuration.core.log.FeatureActivationTest"
+                                + "#keepsPromptingForAnnouncementsWhileQuiescent"),
                 Mutant.of("a late confirmation counts", "feature levels", "a member that was rolled back is locked out")
                         .patch(ACTIVATION, "if (answer.sequence() == round) {", "if (answer.sequence() <= round) {")
                         .caughtByUnitTest(
