@@ -1,0 +1,82 @@
+package io.murmuration.sharding.node;
+
+import io.murmuration.sharding.placement.NodeEntry;
+import io.murmuration.sharding.placement.PlacementMap;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The Pekko cluster's members, by node name. Thread-safe. */
+final class ClusterNodes {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterNodes.class);
+    private static final String ROLE = "murmuration-node-";
+
+    /** While a member is unreachable, a restarted node gets no further than joining or weakly up. */
+    private static final Set<MemberStatus> RUNNING =
+            Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
+
+    private final Cluster cluster;
+    private final String node;
+    private final boolean downs;
+
+    ClusterNodes(ActorSystem<?> system, String node) {
+        this.cluster = Cluster.get(system.classicSystem());
+        this.node = node;
+        this.downs = system.settings()
+                .config()
+                .getString("pekko.cluster.downing-provider-class")
+                .isEmpty();
+        if (!cluster.getSelfRoles().contains(ROLE + node)) {
+            LOG.warn(
+                    "[{}] the Pekko cluster cannot tell whether this node is reachable, so it writes periodic reports"
+                            + " to the placement map instead (add \"{}\" to pekko.cluster.roles)",
+                    node,
+                    ROLE + node);
+        }
+    }
+
+    Set<String> reachable() {
+        ClusterEvent.CurrentClusterState state = cluster.state();
+        Set<Member> unreachable = state.getUnreachable();
+        Set<String> names = new HashSet<>();
+        for (Member member : state.getMembers()) {
+            if (RUNNING.contains(member.status()) && !unreachable.contains(member)) {
+                name(member).ifPresent(names::add);
+            }
+        }
+        return names;
+    }
+
+    /** Downs the unreachable members of dead nodes, which would keep restarted nodes from rejoining the cluster. */
+    void downDead(PlacementMap map) {
+        for (Member member : cluster.state().getUnreachable()) {
+            NodeEntry known = name(member).map(map.nodes()::get).orElse(null);
+            if (downs
+                    && known != null
+                    && known.health() == NodeEntry.Health.DEAD
+                    && !member.status().equals(MemberStatus.down())) {
+                LOG.info(
+                        "[{}] removing a dead node from the Pekko cluster (unreachable for longer than"
+                                + " murmuration.sharding.replace-after) node={} at={}",
+                        node,
+                        known.name(),
+                        member.address());
+                cluster.down(member.address());
+            }
+        }
+    }
+
+    private static Optional<String> name(Member member) {
+        return member.getRoles().stream()
+                .filter(role -> role.startsWith(ROLE))
+                .map(role -> role.substring(ROLE.length()))
+                .findFirst();
+    }
+}

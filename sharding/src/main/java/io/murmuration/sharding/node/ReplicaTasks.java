@@ -1,0 +1,118 @@
+package io.murmuration.sharding.node;
+
+import io.murmuration.Status;
+import io.murmuration.sharding.placement.ReportedConfiguration;
+import io.murmuration.sharding.placement.ShardEntry;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts and erases this node's replicas in the background, one task per group at a time. Not thread-safe. */
+final class ReplicaTasks {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaTasks.class);
+    private static final int TASKS_MAX = 64;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A replica that was removed while it was down needs a moment to learn of it, and refuses until then. */
+    private static final int WARN_AT_FAILURE = 3;
+
+    private final String node;
+    private final Replicas replicas;
+    private final IntFunction<String> groups;
+    private final Runnable ended;
+    private final Map<Integer, CompletableFuture<Void>> active = new HashMap<>();
+    private final Map<Integer, Retry> retries = new HashMap<>();
+
+    /** The groups that this process has asked to create, which need not be asked again while they run. */
+    private final Set<Integer> created = new HashSet<>();
+
+    private record Retry(int failures, long at) {}
+
+    ReplicaTasks(String node, Replicas replicas, IntFunction<String> groups, Runnable ended) {
+        this.node = node;
+        this.replicas = replicas;
+        this.groups = groups;
+        this.ended = ended;
+    }
+
+    /** Collects the tasks that have ended. Call it before reading which replicas run. */
+    void collect(long now) {
+        for (int shard : List.copyOf(active.keySet())) {
+            CompletableFuture<Void> task = Objects.requireNonNull(active.get(shard));
+            if (!task.isDone()) {
+                continue;
+            }
+            active.remove(shard);
+            Retry earlier = retries.remove(shard);
+            Throwable failure = task.handle((done, thrown) -> thrown).join();
+            if (failure != null) {
+                int failures = earlier == null ? 1 : earlier.failures() + 1;
+                retries.put(shard, new Retry(failures, now + RETRY_NANOS));
+                created.remove(shard);
+                if (failures == WARN_AT_FAILURE) {
+                    LOG.warn(
+                            "[{}/{}] cannot start or erase this replica, and keeps trying ({})",
+                            groups.apply(shard),
+                            node,
+                            Failures.message(failure));
+                }
+            }
+        }
+    }
+
+    boolean isActive(int shard) {
+        return active.containsKey(shard);
+    }
+
+    /** Does what a group's entry, which must come from a linearizable read in this round, asks of this node. */
+    void follow(ShardEntry shard, boolean running, long now) {
+        int number = shard.number();
+        Retry retry = retries.get(number);
+        if (isActive(number) || active.size() >= TASKS_MAX || (retry != null && now - retry.at() < 0)) {
+            return;
+        }
+        if (shard.initial().contains(node)) {
+            if (created.add(number) || !running) {
+                begin(number, replicas.create(number, shard.initial()));
+            }
+        } else if (shard.needs(node) && !running) {
+            begin(number, replicas.join(number));
+        } else if (shard.releases(node) && running) {
+            boolean force = retry != null && missedItsRemoval(shard);
+            if (retry == null) {
+                LOG.info("[{}/{}] erasing this replica (it is no longer a member)", groups.apply(number), node);
+            }
+            begin(number, replicas.erase(number, force));
+        } else {
+            retries.remove(number);
+        }
+    }
+
+    /**
+     * Whether a replica that refuses to be erased knows nothing later than the configuration that excludes it. It would
+     * have to catch up with the log to become a voter again.
+     */
+    private boolean missedItsRemoval(ShardEntry shard) {
+        ReportedConfiguration excluding = Objects.requireNonNull(shard.configuration());
+        Status status = replicas.statuses(List.of(shard.number())).get(shard.number());
+        return status != null
+                && !Set.of("recovering", "stalled", "stopped").contains(status.role())
+                && status.groupId().equals(excluding.groupId())
+                && (status.last() <= excluding.index() || status.term() < excluding.term());
+    }
+
+    private void begin(int shard, CompletionStage<Void> task) {
+        CompletableFuture<Void> result = task.toCompletableFuture();
+        active.put(shard, result);
+        var unused = result.whenComplete((done, failure) -> ended.run());
+    }
+}

@@ -1,0 +1,49 @@
+package io.murmuration.sharding.placement;
+
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/**
+ * The state of the placement group, or a node's copy of it.
+ *
+ * @param shards by number, with the placement group itself under {@link #PLACEMENT}
+ */
+public record PlacementMap(Header header, TreePMap<String, NodeEntry> nodes, TreePMap<Integer, ShardEntry> shards) {
+    /** The number that stands for the placement group, whose replicas move like those of a shard. */
+    public static final int PLACEMENT = -1;
+
+    /** The map before the first command. */
+    public static final PlacementMap EMPTY = new PlacementMap(Header.EMPTY, TreePMap.empty(), TreePMap.empty());
+
+    /** {@return a shard's entry, which is empty if nothing is known about it} */
+    public ShardEntry shard(int number) {
+        ShardEntry known = shards.get(number);
+        return known == null ? ShardEntry.unknown(number) : known;
+    }
+
+    /** {@return whether a node is known and alive} */
+    public boolean isAlive(String node) {
+        NodeEntry known = nodes.get(node);
+        return known != null && known.alive();
+    }
+
+    /** {@return a shard's reported leader, or null if there is none or its node is not alive} */
+    public @Nullable String leader(ShardEntry shard) {
+        ReportedConfiguration known = shard.configuration();
+        return known != null && isAlive(known.leader()) ? known.leader() : null;
+    }
+
+    /** {@return whether a node is, or is to become, a member of any group} */
+    public boolean uses(String node) {
+        return shards.values().stream().anyMatch(shard -> shard.uses(node));
+    }
+
+    /** {@return whether a leader of every shard has reported} */
+    public boolean allShardsExist() {
+        ServiceIdentity identity = header.identity();
+        return identity != null
+                && IntStream.range(0, identity.shards())
+                        .allMatch(each -> shard(each).configuration() != null);
+    }
+}

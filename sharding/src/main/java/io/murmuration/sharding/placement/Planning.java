@@ -1,0 +1,161 @@
+package io.murmuration.sharding.placement;
+
+import io.murmuration.sharding.Placement.MoveKind;
+import io.murmuration.sharding.placement.NodeEntry.Health;
+import io.murmuration.sharding.placement.PlacementCommand.Planned;
+import io.murmuration.sharding.placement.PlacementCommand.Proposal;
+import io.murmuration.sharding.plan.Limits;
+import io.murmuration.sharding.plan.NodeInfo;
+import io.murmuration.sharding.plan.NodeInfo.Availability;
+import io.murmuration.sharding.plan.Plan;
+import io.murmuration.sharding.plan.Planner;
+import io.murmuration.sharding.plan.ShardInfo;
+import io.murmuration.sharding.plan.Step;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the {@link Planner} on a map, for the handler of {@link PlacementEffect.ComputePlan}. Pure. */
+public final class Planning {
+    private static final int PLACEMENT_VOTERS_MIN = 3;
+
+    private Planning() {}
+
+    /** {@return the next initial members or moves, within a budget of bytes} */
+    public static Planned plan(PlacementMap map, int bytes) {
+        Header header = map.header();
+        ServiceIdentity identity = header.identity();
+        String waiting = awaited(map);
+        if (identity == null || waiting != null) {
+            return new Planned(header.inputsRevision(), 0, List.of(), List.of(), waiting);
+        }
+        if (header.assigned() == identity.shards()) {
+            return moves(map, identity, bytes);
+        }
+        List<NodeInfo> hosts = hosts(map).stream().map(Planning::info).toList();
+        List<List<String>> rest = Planner.initial(identity.shards(), identity.replicationFactor(), hosts)
+                .subList(header.assigned(), identity.shards());
+        return new Planned(
+                header.inputsRevision(),
+                header.assigned(),
+                Sizes.prefix(rest, bytes, Sizes::of),
+                List.of(),
+                "The shards are being created.");
+    }
+
+    /** {@return what the creation of the service is waiting for, or null} */
+    public static @Nullable String awaited(PlacementMap map) {
+        ServiceIdentity identity = map.header().identity();
+        List<String> members = map.header().rules().initialMembers();
+        if (identity != null && map.header().assigned() == identity.shards()) {
+            return null;
+        }
+        if (identity == null || members.isEmpty()) {
+            return "The service is not created yet. It is waiting for the nodes to start it.";
+        }
+        List<String> missing = members.stream()
+                .filter(name -> {
+                    NodeEntry node = map.nodes().get(name);
+                    return node == null || node.health() == Health.UNREACHABLE;
+                })
+                .toList();
+        if (!missing.isEmpty()) {
+            return "The service is not created yet. It is waiting for " + PlacementView.some(missing)
+                    + " of murmuration.members to start it with the same definition.";
+        }
+        int hosts = hosts(map).size();
+        return hosts >= identity.replicationFactor()
+                ? null
+                : "The service is not created yet. Its replication factor is " + identity.replicationFactor()
+                        + ", but the number of nodes that can host replicas is " + hosts + ". Start it on more nodes.";
+    }
+
+    private static List<NodeEntry> hosts(PlacementMap map) {
+        return map.nodes().values().stream()
+                .filter(node -> node.alive() && node.hosts())
+                .toList();
+    }
+
+    private static Planned moves(PlacementMap map, ServiceIdentity identity, int bytes) {
+        Rules rules = map.header().rules();
+        Set<String> voters = new HashSet<>();
+        map.shards().values().forEach(shard -> voters.addAll(shard.voters()));
+        List<NodeInfo> nodes = map.nodes().values().stream()
+                .filter(node -> node.hosts() || voters.contains(node.name()))
+                .map(Planning::info)
+                .toList();
+        int hosts = (int) map.nodes().values().stream().filter(NodeEntry::hosts).count();
+        Plan own = Planner.plan(
+                Math.max(1, Math.min(Math.max(PLACEMENT_VOTERS_MIN, identity.replicationFactor()), hosts)),
+                nodes.stream()
+                        .map(node -> new NodeInfo(node.name(), node.zone(), node.availability(), false))
+                        .toList(),
+                List.of(info(map, map.shard(PlacementMap.PLACEMENT), 0)),
+                new Limits(1, 1, 0));
+        Plan plan = Planner.plan(
+                identity.replicationFactor(),
+                nodes,
+                IntStream.range(0, identity.shards())
+                        .mapToObj(number -> info(map, map.shard(number), number))
+                        .toList(),
+                new Limits(rules.concurrentMoves(), rules.concurrentMovesPerNode(), rules.concurrentTransfers()));
+        List<Proposal> moves = new ArrayList<>();
+        own.steps().forEach(step -> moves.add(proposal(map.shard(PlacementMap.PLACEMENT), step)));
+        plan.steps().forEach(step -> moves.add(proposal(map.shard(step.shard()), step)));
+        dropLeftoverLearners(map, moves);
+        String why = plan.whyNotBalanced() != null || own.whyNotBalanced() == null
+                ? plan.whyNotBalanced()
+                : "The placement group, counted as shard 0 here, is not settled. " + own.whyNotBalanced();
+        List<Proposal> first = Sizes.prefix(
+                moves, bytes, move -> 60 + Sizes.of(move.voters()) + Sizes.of(move.from()) + Sizes.of(move.to()));
+        return new Planned(map.header().inputsRevision(), 0, List.of(), first, why);
+    }
+
+    /** Any replica move drops a group's learners, so these come last and apply only where no other move starts. */
+    private static void dropLeftoverLearners(PlacementMap map, List<Proposal> moves) {
+        for (ShardEntry shard : map.shards().values()) {
+            if (shard.move() == null && !shard.backingOff() && map.leader(shard) != null) {
+                shard.learners().stream()
+                        .filter(learner -> !shard.voters().contains(learner))
+                        .limit(1)
+                        .forEach(learner -> moves.add(
+                                new Proposal(shard.number(), shard.voters(), MoveKind.REPLICA, learner, null)));
+            }
+        }
+    }
+
+    private static Proposal proposal(ShardEntry shard, Step step) {
+        return new Proposal(shard.number(), shard.voters(), step.kind(), step.from(), step.to());
+    }
+
+    private static NodeInfo info(NodeEntry node) {
+        Availability availability = switch (node.health()) {
+            case ALIVE -> node.hosts() ? Availability.UP : Availability.DRAINING;
+            case UNREACHABLE -> Availability.UNREACHABLE;
+            case DEAD -> Availability.DEAD;
+        };
+        return new NodeInfo(
+                node.name(), node.profile().zone(), availability, node.profile().avoidsLeadership());
+    }
+
+    private static ShardInfo info(PlacementMap map, ShardEntry shard, int number) {
+        Move move = shard.move();
+        Set<String> barred = new HashSet<>(shard.holders());
+        if (shard.failure() != null && shard.failure().avoid() != null) {
+            barred.add(shard.failure().avoid());
+        }
+        barred.removeIf(shard::needs);
+        return new ShardInfo(
+                number,
+                shard.voters(),
+                map.leader(shard),
+                shard.lost().stream().filter(shard.voters()::contains).collect(Collectors.toSet()),
+                barred,
+                move == null ? null : new Step(number, move.kind(), move.from(), move.to()),
+                shard.backingOff());
+    }
+}
