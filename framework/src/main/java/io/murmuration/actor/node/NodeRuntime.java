@@ -170,10 +170,10 @@ public final class NodeRuntime {
     private Codec checked(Group<?> group) {
         NodeMemoryBudget.of(system);
         BusyGroups.of(system);
-        Codec codec = codecs.get(group.machine());
+        Codec codec = codecs.get(group.machine().origin());
         if (codec == null) {
             codec = GroupCodec.forGroup(system, group);
-            codecs.put(group.machine(), codec);
+            codecs.put(group.machine().origin(), codec);
         }
         return codec;
     }
