@@ -8,6 +8,8 @@ final class ManagedMutants {
     private static final String TASKS = "core/apply/LeaderTasks.java";
     private static final String TABLES = "core/apply/ManagedTables.java";
     private static final String TICKS = "core/apply/TickSchedule.java";
+    private static final String RECEIVERS = "core/apply/Receivers.java";
+    private static final String RELAYED = "io.murmuration.core.apply.RelayedEffectsTest#";
 
     private ManagedMutants() {}
 
@@ -61,7 +63,16 @@ final class ManagedMutants {
                 Mutant.of("a dry run ignores the backlog", "effects", "the backlog is unbounded")
                         .patch("core/apply/DryRunCopy.java", "copy.enforceBacklog();", "")
                         .withJobs("UNRELIABLE_RECEIVER")
-                        .caughtBy("BACKLOG_BOUND"));
+                        .caughtBy("BACKLOG_BOUND"),
+                Mutant.of("a received command has no headroom", "effects", "two full groups wait for each other")
+                        .patch(STATE, "return command instanceof Relayed", "return command == null")
+                        .caughtByUnitTest(RELAYED + "aReceivedCommandMayUseTwiceTheBacklog"),
+                Mutant.of("a dry run ignores what is sent", "effects", "a sent command can never be logged")
+                        .patch("core/apply/DryRunCopy.java", "copy.limitRelayed(commandBytesMax);", "")
+                        .caughtByUnitTest(RELAYED + "refusesACallersCommandThatSendsTooMuchButDropsNoTimer"),
+                Mutant.of("an unavailable receiver is not probed", "effects", "a storm of requests")
+                        .patch(RECEIVERS, "receiver.pauses > 0 ? 1 : limits.concurrency()", "limits.concurrency()")
+                        .caughtByUnitTest(RELAYED + "aReceiverThatHangsDelaysNoOtherEffect"));
     }
 
     static List<Mutant> keysAndRejections() {
