@@ -99,7 +99,7 @@ public final class ShardedGroup<S> {
         for (Class<?> type : machine.commands()) {
             require(
                     commands.isAssignableFrom(type),
-                    "The command " + type.getSimpleName() + " is not a " + commands.getSimpleName()
+                    "The command " + type.getSimpleName() + " does not belong to " + commands.getSimpleName()
                             + "; pass the sealed interface of all commands.");
             keys.put(type, command -> key.apply(commands.cast(command)));
         }

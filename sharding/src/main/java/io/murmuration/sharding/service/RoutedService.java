@@ -1,0 +1,204 @@
+package io.murmuration.sharding.service;
+
+import io.murmuration.Group;
+import io.murmuration.GroupClient;
+import io.murmuration.Murmuration;
+import io.murmuration.NotAppliedException;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Keys;
+import io.murmuration.machine.Query;
+import io.murmuration.sharding.ShardAdmin;
+import io.murmuration.sharding.ShardReplies;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.ShardedService;
+import io.murmuration.sharding.node.ServiceNode;
+import io.murmuration.sharding.routing.GroupSlot;
+import io.murmuration.sharding.shard.DeliveryPause;
+import io.murmuration.sharding.shard.ShardClients;
+import io.murmuration.sharding.shard.ShardGroups;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
+
+/** A sharded service on one node. It sends each request to the {@link GroupSlot} of its key's shard. Thread-safe. */
+public final class RoutedService implements ShardedService {
+    private final ShardedGroup<?> definition;
+    private final Duration askTimeout;
+    private final List<GroupSlot> slots;
+    private final ShardGroups groups;
+    private final ServiceNode node;
+    private final ShardAdmin admin;
+
+    private RoutedService(ActorSystem<?> system, ShardedGroup<?> definition, boolean host) {
+        this.definition = definition;
+        this.askTimeout = system.settings().config().getDuration("murmuration.ask-timeout");
+        Murmuration murmuration = Murmuration.get(system);
+        Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        this.slots = IntStream.range(0, definition.shards())
+                .mapToObj(shard -> new GroupSlot(
+                        murmuration, () -> group(shard), definition.groupName(shard), () -> contacts(shard), blocking))
+                .toList();
+        ShardClients clients = this::askShard;
+        this.groups = new ShardGroups(definition, clients);
+        // Groups start in the background, so check the types here, where the caller sees the error.
+        groups.check(system, host);
+        this.node = new ServiceNode(system, definition, host, slots::get, blocking);
+        this.admin = new ServiceAdmin(node, new DeliveryPause(definition.shards(), clients));
+    }
+
+    /** Starts the service. A host also runs replicas. */
+    public static RoutedService start(ActorSystem<?> system, ShardedGroup<?> definition, boolean host) {
+        RoutedService service = new RoutedService(system, definition, host);
+        var unused = service.node.refused().thenCompose(service::closeShards);
+        service.node.start();
+        return service;
+    }
+
+    private Group<?> group(int shard) {
+        return groups.group(shard);
+    }
+
+    private Collection<String> contacts(int shard) {
+        return node.contacts(shard);
+    }
+
+    /** Stops all replicas and clients. */
+    public CompletionStage<Void> stop() {
+        return node.stop().thenCompose(stopped -> closeShards("The service " + group() + " was stopped on this node."));
+    }
+
+    private CompletionStage<Void> closeShards(String why) {
+        return CompletableFuture.allOf(slots.stream()
+                .map(slot -> slot.close(why).toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    @Override
+    public String group() {
+        return definition.name();
+    }
+
+    @Override
+    public ShardedGroup<?> definition() {
+        return definition;
+    }
+
+    @Override
+    public CompletionStage<Void> ready() {
+        return node.ready();
+    }
+
+    @Override
+    public ShardAdmin admin() {
+        return admin;
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(Command<R> command) {
+        return ask(command, askTimeout);
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
+        return route(command, timeout, (client, left) -> client.ask(command, left));
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(String key, Command<R> command) {
+        return ask(key, command, askTimeout);
+    }
+
+    @Override
+    public <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
+        Keys.requireValid(key);
+        return route(command, timeout, (client, left) -> client.ask(key, command, left));
+    }
+
+    private <R> CompletionStage<R> route(
+            Command<R> command, Duration timeout, BiFunction<GroupClient, Duration, CompletionStage<R>> request) {
+        requireValid(command, timeout);
+        int shard;
+        try {
+            shard = definition.shardOf(command);
+        } catch (RuntimeException noKey) {
+            return unroutable(command, noKey);
+        }
+        return slots.get(shard).call(timeout, request);
+    }
+
+    private <R> CompletionStage<R> askShard(int shard, Command<R> command, Duration timeout) {
+        return slots.get(shard).call(timeout, (client, left) -> client.ask(command, left));
+    }
+
+    @Override
+    public <R> CompletionStage<R> query(Query<R> query) {
+        return query(query, askTimeout);
+    }
+
+    @Override
+    public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
+        requireValid(query, timeout);
+        int shard;
+        try {
+            shard = definition.shardOf(query);
+        } catch (RuntimeException noKey) {
+            return unroutable(query, noKey);
+        }
+        return slots.get(shard).call(timeout, (client, left) -> client.query(query, left));
+    }
+
+    @Override
+    public <R> CompletionStage<ShardReplies<R>> queryAll(Query<R> query) {
+        return queryAll(query, askTimeout);
+    }
+
+    @Override
+    public <R> CompletionStage<ShardReplies<R>> queryAll(Query<R> query, Duration timeout) {
+        requireValid(query, timeout);
+        List<CompletableFuture<R>> replies = slots.stream()
+                .map(slot -> slot.call(timeout, (client, left) -> client.query(query, left))
+                        .toCompletableFuture())
+                .toList();
+        CompletableFuture<ShardReplies<R>> all = new CompletableFuture<>();
+        AtomicInteger missing = new AtomicInteger(replies.size());
+        // Unlike allOf, this fails at the first failure, and does not wrap it.
+        for (CompletableFuture<R> reply : replies) {
+            var unused = reply.whenComplete((value, failure) -> {
+                if (failure != null) {
+                    all.completeExceptionally(failure);
+                } else if (missing.decrementAndGet() == 0) {
+                    all.complete(new ShardReplies<>(
+                            replies.stream().map(CompletableFuture::join).toList()));
+                }
+            });
+        }
+        return all;
+    }
+
+    private static void requireValid(@Nullable Object request, @Nullable Duration timeout) {
+        if (request == null) {
+            throw new IllegalArgumentException("The request is null; pass a command or query object.");
+        }
+        if (timeout == null || timeout.isNegative() || timeout.isZero()) {
+            throw new IllegalArgumentException("A timeout must be positive.");
+        }
+    }
+
+    private static <R> CompletionStage<R> unroutable(Object request, RuntimeException cause) {
+        NotAppliedException failure = new NotAppliedException.Unsupported("A "
+                + request.getClass().getSimpleName() + " cannot be routed: "
+                + Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+        failure.addSuppressed(cause);
+        return CompletableFuture.failedFuture(failure);
+    }
+}
