@@ -415,3 +415,19 @@ tests:
             exp_annotations:
               summary: "A fold on n1 has thrown an exception."
               description: "The command was rejected. The node's log has the stack trace."
+
+  - interval: 1m
+    input_series:
+      - series: 'murmuration_sharding_balanced{sharded_service="bank",job="murmuration",instance="n1"}'
+        values: 0x70
+      - series: 'murmuration_sharding_balanced{sharded_service="mail",job="murmuration",instance="n2"}'
+        values: 0x30 1x40
+    alert_rule_test:
+      - {alertname: MurmurationPlacementUnbalanced, eval_time: 59m, exp_alerts: []}
+      - alertname: MurmurationPlacementUnbalanced
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: murmuration, sharded_service: bank, severity: warning}
+            exp_annotations:
+              summary: "The sharded service bank has not been balanced for an hour."
+              description: "Run murmuration shards for the reason."

@@ -198,3 +198,11 @@ groups:
         annotations:
           summary: "A fold on {{ $labels.instance }} has thrown an exception."
           description: "The command was rejected. The node's log has the stack trace."
+
+      - alert: MurmurationPlacementUnbalanced
+        expr: min by (job, sharded_service) (murmuration_sharding_balanced) == 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The sharded service {{ $labels.sharded_service }} has not been balanced for an hour."
+          description: "Run murmuration shards for the reason."

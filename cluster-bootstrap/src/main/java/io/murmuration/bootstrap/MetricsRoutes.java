@@ -9,7 +9,10 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.murmuration.actor.metrics.NodeMetrics;
+import io.murmuration.sharding.Sharding;
+import io.murmuration.sharding.metrics.ShardMetrics;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +42,7 @@ public final class MetricsRoutes implements ManagementRouteProvider {
     private static final long SAMPLE_WAIT_MILLIS = 1_000;
 
     private final NodeMetrics metrics;
+    private final ShardMetrics shards;
     private final Executor executor;
 
     /**
@@ -48,6 +52,7 @@ public final class MetricsRoutes implements ManagementRouteProvider {
      */
     public MetricsRoutes(ExtendedActorSystem system) {
         this.metrics = NodeMetrics.of(Adapter.toTyped(system));
+        this.shards = new ShardMetrics(Adapter.toTyped(system), Sharding.get(Adapter.toTyped(system))::services);
         this.executor = system.dispatcher();
     }
 
@@ -64,7 +69,7 @@ public final class MetricsRoutes implements ManagementRouteProvider {
                     "Metrics are off on this node; set " + NodeMetrics.ENABLED + " = on and restart it.\n");
         }
         try {
-            Supplier<String> text = Prometheus.bind(metrics);
+            Supplier<String> text = Prometheus.bind(metrics, shards);
             return () -> encodeResponse(() -> completeWithFuture(scrape(text)));
         } catch (LinkageError incompatible) {
             // The application's dependency management chooses the version, and that must not stop the node.
@@ -77,10 +82,10 @@ public final class MetricsRoutes implements ManagementRouteProvider {
     }
 
     private CompletionStage<HttpResponse> scrape(Supplier<String> text) {
-        // A copy, because concurrent scrapes share the stage.
-        return metrics.refresh()
-                .toCompletableFuture()
-                .copy()
+        // A new stage, because concurrent scrapes share these.
+        return CompletableFuture.allOf(
+                        metrics.refresh().toCompletableFuture(),
+                        shards.refresh().toCompletableFuture())
                 .completeOnTimeout(null, SAMPLE_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .thenApplyAsync(
                         sampled -> HttpResponse.create()
@@ -92,9 +97,10 @@ public final class MetricsRoutes implements ManagementRouteProvider {
     private static final class Prometheus {
         private Prometheus() {}
 
-        static Supplier<String> bind(NodeMetrics metrics) {
+        static Supplier<String> bind(NodeMetrics metrics, ShardMetrics shards) {
             PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
             metrics.bindOnDemand(registry);
+            shards.bindOnDemand(registry);
             return registry::scrape;
         }
     }

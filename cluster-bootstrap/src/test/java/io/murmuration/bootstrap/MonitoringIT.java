@@ -13,6 +13,8 @@ import io.murmuration.Replica;
 import io.murmuration.bootstrap.tls.TestAuthority;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.Sharding;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -172,6 +174,7 @@ final class MonitoringIT {
         return nodes.await(1, scrape -> {
             assertThat(scrape.select("snapshot_age_seconds")).isNotEmpty();
             assertThat(scrape.select("follower_lag_entries")).isNotEmpty();
+            assertThat(scrape.select("sharding_balanced")).isNotEmpty();
             assertThat(scrape.select("findings")).isNotEmpty();
             assertThat(scrape.select("idempotency_keys")).isNotEmpty();
         });
@@ -185,6 +188,10 @@ final class MonitoringIT {
         n2.start(withEveryFeature());
         result(n1.start(withEveryFeature()).ask("key", new MetricsNodes.Add(1), LONG));
         n1.start(nodes.group("incomplete"));
+        ShardedGroup<Long> sharded =
+                ShardedGroup.of("sharded", nodes.group("any").machine(), MetricsNodes.Change.class, any -> "key", 1, 2);
+        Sharding.get(nodes.system(1)).start(sharded);
+        result(Sharding.get(nodes.system(2)).start(sharded).ready());
         Replica<Long> replica = n1.start(nodes.group("a"));
         MetricsNodes.add(replica);
         result(replica.transferLeadership("n1", LONG));
