@@ -4,8 +4,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.murmuration.Murmuration;
 import io.murmuration.actor.node.QuarantineStatus;
+import io.murmuration.sharding.ShardedService;
+import io.murmuration.sharding.Sharding;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,8 +37,9 @@ import org.slf4j.LoggerFactory;
  * Removes dead client nodes from the Pekko cluster, as {@link ClientRemovalPolicy} decides. While any member is
  * unreachable, the cluster removes no other member, so it cannot readmit a restarted node.
  *
- * <p>Every node runs this actor. On a client node, which has never had a replica and has either a group client or no
- * storage, it keeps a child actor as a marker. On all other nodes it probes each member for that marker.
+ * <p>Every node runs this actor. On a client node, which has never hosted a replica or a sharded service and has either
+ * a group client or no storage, it keeps a child actor as a marker. On all other nodes it probes each member for that
+ * marker.
  */
 final class ClientReaper extends AbstractActorWithTimers {
     /** Marks a node without storage, which may die before it has answered a probe. */
@@ -61,7 +65,7 @@ final class ClientReaper extends AbstractActorWithTimers {
     private final @Nullable ClientRemovalPolicy policy;
 
     private @Nullable ActorRef marker;
-    private boolean hadReplica;
+    private boolean hosts;
     private boolean checking;
     private Set<String> due = Set.of();
 
@@ -126,8 +130,14 @@ final class ClientReaper extends AbstractActorWithTimers {
             return;
         }
         Murmuration murmuration = Murmuration.get(Adapter.toTyped(system));
-        hadReplica |= !murmuration.replicas().isEmpty();
-        if (!hadReplica && (murmuration.hasGroups() || !config.getBoolean("murmuration.bootstrap.storage"))) {
+        Collection<ShardedService> services =
+                Sharding.get(Adapter.toTyped(system)).services();
+        // A host of a sharded service has only clients before its first replica arrives, and after a drain.
+        hosts = hosts
+                || !murmuration.replicas().isEmpty()
+                || services.stream().anyMatch(service -> service.admin().local().host());
+        boolean begun = murmuration.hasGroups() || !services.isEmpty();
+        if (!hosts && (begun || !config.getBoolean("murmuration.bootstrap.storage"))) {
             actAsClient();
             return;
         }

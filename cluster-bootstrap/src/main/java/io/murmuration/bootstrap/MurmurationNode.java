@@ -12,6 +12,9 @@ import io.murmuration.bootstrap.admin.ConsoleRoutes;
 import io.murmuration.bootstrap.management.ManagementServer;
 import io.murmuration.bootstrap.tls.TlsSettings;
 import io.murmuration.persistence.MurmurationStorage;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.ShardedService;
+import io.murmuration.sharding.Sharding;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -182,6 +185,33 @@ public final class MurmurationNode implements AutoCloseable {
      */
     public GroupClient client(String group, Class<?> commands, Class<?> queries) {
         return Murmuration.get(system).client(group, commands, queries);
+    }
+
+    /**
+     * Starts a sharded service on this node, which then hosts its share of the replicas.
+     *
+     * @param definition the service's definition, which must be the same on all nodes
+     * @return the service
+     * @throws IllegalArgumentException if the settings are invalid, the machine's types cannot be encoded, or an effect
+     *     has no handler
+     * @throws IllegalStateException if this node has already started the service or has a client for it
+     * @see Sharding#start
+     */
+    public ShardedService start(ShardedGroup<?> definition) {
+        return Sharding.get(system).start(definition);
+    }
+
+    /**
+     * Connects to a sharded service that runs on other nodes. This node receives none of its replicas.
+     *
+     * @param definition the service's definition; it needs no effect handlers
+     * @return the service
+     * @throws IllegalArgumentException if the settings are invalid or the machine's types cannot be encoded
+     * @throws IllegalStateException if this node has already started the service or has a client for it
+     * @see Sharding#client
+     */
+    public ShardedService client(ShardedGroup<?> definition) {
+        return Sharding.get(system).client(definition);
     }
 
     /**

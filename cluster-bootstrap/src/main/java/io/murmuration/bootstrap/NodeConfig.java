@@ -54,6 +54,7 @@ public final class NodeConfig {
             Map.entry("--members", MEMBERS),
             Map.entry("--addresses", ADDRESSES),
             Map.entry("--data-dir", "murmuration.data-dir"),
+            Map.entry("--zone", "murmuration.sharding.zone"),
             Map.entry("--advertise", ListenConfig.ADVERTISE),
             Map.entry("--bind", ListenConfig.BIND),
             Map.entry("--discovery", DiscoveryConfig.METHOD),
@@ -75,10 +76,11 @@ public final class NodeConfig {
      * Reads the configuration of this process.
      *
      * @param options {@code --node n1}, {@code --members n1,n2,n3}, {@code --addresses n1=host:port,n2=host:port},
-     *     {@code --data-dir DIR}, {@code --bootstrap} (for {@code murmuration.found = once}), {@code --advertise
-     *     HOST[:PORT]}, {@code --bind HOST[:PORT]}, {@code --discovery METHOD}, {@code --discovery-service NAME},
-     *     {@code --contact-points host:port,host:port}, {@code --tls-certificate PEM}, {@code --tls-key PEM},
-     *     {@code --tls-ca PEM}, and {@code -Dkey=value} for any other key; later options override earlier ones
+     *     {@code --data-dir DIR}, {@code --zone ZONE}, {@code --bootstrap} (for {@code murmuration.found = once}),
+     *     {@code --advertise HOST[:PORT]}, {@code --bind HOST[:PORT]}, {@code --discovery METHOD},
+     *     {@code --discovery-service NAME}, {@code --contact-points host:port,host:port}, {@code --tls-certificate
+     *     PEM}, {@code --tls-key PEM}, {@code --tls-ca PEM}, and {@code -Dkey=value} for any other key; later options
+     *     override earlier ones
      * @return the complete configuration
      * @throws NodeStartException if an option is unknown, or a value is missing or invalid; the message gives the
      *     remedy
@@ -138,6 +140,7 @@ public final class NodeConfig {
                         "murmuration.links",
                         "murmuration.metrics",
                         "murmuration.admin",
+                        "murmuration.sharding",
                         "murmuration.bootstrap",
                         "murmuration.bootstrap.discovery")
                 .flatMap(path -> all.getObject(path).keySet().stream()

@@ -1,9 +1,9 @@
 package io.murmuration.bootstrap;
 
 import io.murmuration.Murmuration;
-import io.murmuration.Replica;
-import io.murmuration.Status;
 import io.murmuration.actor.node.QuarantineStatus;
+import io.murmuration.bootstrap.health.HealthRules;
+import io.murmuration.bootstrap.health.ReplicaSurvey;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -15,6 +15,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * problem. A node with storage is not ready until it has a replica or a client, because the check is served as soon as
  * the journal is recovered, when the application may still be starting. A node that must restart is not ready either;
  * see {@link AliveCheck}.
+ *
+ * <p>A sharded service fails the check while it cannot serve on this node, but not because a replica is moving or its
+ * placement group lacks a quorum.
  *
  * @since 0.1.0
  */
@@ -32,22 +35,22 @@ public final class ReadyCheck implements Supplier<CompletionStage<Boolean>> {
 
     @Override
     public CompletionStage<Boolean> get() {
-        Murmuration murmuration = Murmuration.get(Adapter.toTyped(system));
+        var typed = Adapter.toTyped(system);
+        Murmuration murmuration = Murmuration.get(typed);
         if (QuarantineStatus.get(system).restartReason().isPresent()
                 || !murmuration.failed().isEmpty()) {
             return CompletableFuture.completedFuture(false);
         }
-        boolean begun =
-                murmuration.hasGroups() || !system.settings().config().getBoolean("murmuration.bootstrap.storage");
-        CompletionStage<Boolean> all = CompletableFuture.completedFuture(begun);
-        for (Replica<?> replica : murmuration.replicas()) {
-            all = all.thenCombine(replica.status(), (ready, status) -> ready && isHealthy(status));
+        HealthRules rules = HealthRules.of(typed);
+        boolean begun = murmuration.hasGroups()
+                || !rules.services().isEmpty()
+                || !system.settings().config().getBoolean("murmuration.bootstrap.storage");
+        if (!begun || rules.problem().isPresent()) {
+            return CompletableFuture.completedFuture(false);
         }
-        return all;
-    }
-
-    /** A rolling restart moves on once this node is ready, so by then it must count toward the quorum. */
-    private static boolean isHealthy(Status status) {
-        return status.leader() != null && status.why() == null;
+        return new ReplicaSurvey<Boolean>(
+                        typed, (now, replica) -> replica.status().thenApply(now::isHealthy), healthy -> healthy)
+                .run()
+                .thenApply(replicas -> !replicas.contains(false));
     }
 }

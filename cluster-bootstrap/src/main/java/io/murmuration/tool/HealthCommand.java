@@ -56,8 +56,7 @@ abstract class HealthCommand extends RemoteCommand {
         try {
             return json.setAll(fetch(node, wait ? statusTimeout() : timeout()));
         } catch (CommandException failure) {
-            // Waiting does not fix wrong credentials or arguments.
-            if (failure.exitCode() == ExitCodes.UNAUTHORIZED || failure.code().equals("unusable")) {
+            if (isFinal(failure)) {
                 throw failure;
             }
             failures.add(failure);

@@ -76,7 +76,7 @@ final class MembersCommand extends RemoteCommand {
         members.set("voters", status.get("members"));
         List.of("outgoing", "learners", "leader", "change", "why").forEach(key -> members.set(key, status.get(key)));
         print(members);
-        if (status.path("healthy").asBoolean()) {
+        if (target.participates()) {
             return ExitCodes.FINE;
         }
         output.line(

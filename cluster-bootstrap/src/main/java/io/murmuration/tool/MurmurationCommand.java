@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             StatusCommand.class,
             ExplainCommand.class,
+            ShardsCommand.class,
             MembersCommand.class,
             TransferCommand.class,
             SnapshotCommand.class,

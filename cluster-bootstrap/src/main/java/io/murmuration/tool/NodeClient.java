@@ -179,7 +179,7 @@ final class NodeClient {
         }
         String code = body.path("code").textValue();
         int exitCode = switch (code) {
-            case "bad_request", "unknown_group", "unknown_route" -> ExitCodes.UNUSABLE;
+            case "bad_request", "unknown_group", "unknown_service", "unknown_route" -> ExitCodes.UNUSABLE;
             case "outcome_unknown", "unknown_operation" -> ExitCodes.UNKNOWN_OUTCOME;
             default -> ExitCodes.PROBLEM;
         };

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -59,6 +60,13 @@ abstract class RemoteCommand implements Callable<Integer> {
             return status.path("term").asLong();
         }
 
+        /** A replica that is moving, or that of a placement group without a quorum, counts as healthy but does not. */
+        boolean participates() {
+            return status.path("healthy").asBoolean()
+                    && !status.path("why").isTextual()
+                    && !status.path("leader").isNull();
+        }
+
         String path(String action) {
             return "groups/" + group() + "/" + action;
         }
@@ -101,7 +109,7 @@ abstract class RemoteCommand implements Callable<Integer> {
     }
 
     /** Such a name needs no escaping in a URL. */
-    private static boolean isGroupName(String name) {
+    static boolean isGroupName(String name) {
         return name.matches("[A-Za-z0-9_-]{1,64}");
     }
 
@@ -151,7 +159,7 @@ abstract class RemoteCommand implements Callable<Integer> {
         for (NodeClient node : nodes) {
             try {
                 Target target = new Target(node, onlyGroup(report(node, false, statusTimeout())));
-                if (target.status().path("healthy").asBoolean()) {
+                if (target.participates()) {
                     return target;
                 }
                 fallback = fallback == null || target.term() > fallback.term() ? target : fallback;
@@ -166,6 +174,24 @@ abstract class RemoteCommand implements Callable<Integer> {
             throw combined(failures);
         }
         return fallback;
+    }
+
+    /** Asks the nodes in turn, until one answers. */
+    static <T> T firstAnswer(List<NodeClient> nodes, Function<NodeClient, T> ask) {
+        List<CommandException> failures = new ArrayList<>();
+        for (NodeClient node : nodes) {
+            try {
+                return ask.apply(node);
+            } catch (CommandException failure) {
+                failures.add(failure);
+            }
+        }
+        throw combined(failures);
+    }
+
+    /** Waiting does not fix wrong credentials or arguments. */
+    static boolean isFinal(CommandException failure) {
+        return failure.exitCode() == ExitCodes.UNAUTHORIZED || failure.code().equals("unusable");
     }
 
     final Duration statusTimeout() {
@@ -228,6 +254,9 @@ abstract class RemoteCommand implements Callable<Integer> {
             }
             progress(response.path("progress").asText());
             response = node.get("operations/" + id(node, response, "operation") + "?wait=1", limit);
+        }
+        if (response.path("note").isTextual()) {
+            output.progress(response.path("note").asText());
         }
         return response;
     }

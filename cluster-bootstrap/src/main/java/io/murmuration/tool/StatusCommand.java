@@ -39,14 +39,23 @@ final class StatusCommand extends HealthCommand {
             List<String> row = new ArrayList<>();
             fields.forEach(field -> row.add(group.path(field).asText("-")));
             row.add(names(group.path("members")));
-            row.add((group.path("healthy").asBoolean() ? "ok" : "problem")
-                    + (group.path("drained").asBoolean() ? ",drained" : ""));
+            row.add(health(group) + (group.path("drained").asBoolean() ? ",drained" : ""));
             if (used) {
                 counts.forEach(field -> row.add(group.path(field).asText("-")));
             }
             rows.add(row);
         }
         output.table(rows);
+    }
+
+    private static String health(JsonNode group) {
+        if (!group.path("healthy").asBoolean()) {
+            return "problem";
+        } else if (group.path("moving").asBoolean()) {
+            return "moving";
+        }
+        // Only a placement group counts as healthy without a leader.
+        return group.path("leader").isNull() ? "no-quorum" : "ok";
     }
 
     @Override

@@ -76,6 +76,23 @@ final class NodeConfigTest {
     }
 
     @Test
+    void takesTheZoneAndKnowsTheKeysOfSharding() {
+        Config config = NodeConfig.load(
+                Map.of("MURMURATION_ZONE", "west"),
+                "--node",
+                "n1",
+                "--members",
+                "n1",
+                "--zone",
+                "east",
+                "-Dmurmuration.sharding.replace-after=1m",
+                "-Dmurmuration.sharding.replace-afer=1m");
+
+        assertThat(config.getString("murmuration.sharding.zone")).isEqualTo("east");
+        assertThat(NodeConfig.unknownKeys(config)).containsExactly("murmuration.sharding.replace-afer");
+    }
+
+    @Test
     void warnsOfEachVariableThatTheApplicationFileOverrides() throws IOException {
         application("""
                 murmuration { node = n1, members = [n1, n2], data-dir = from-file }

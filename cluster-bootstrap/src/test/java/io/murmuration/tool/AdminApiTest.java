@@ -97,6 +97,9 @@ final class AdminApiTest {
             GET    | drain                       | ''                     | 405 | only POST
             GET    | operations/1                | ''                     | 401 | admin token
             DELETE | groups/sums                 | ''                     | 405 | only GET
+            GET    | services/nope               | ''                     | 404 | no sharded service
+            POST   | drain                       | {"node": "n2"}         | 400 | send the request to that node
+            POST   | drain                       | {"replicas": 1}        | 400 | true or false
             POST   | groups/sums/nope            | ''                     | 404 | no route
             POST   | backups/1                   | ''                     | 404 | holds no backup
             POST   | groups/sums/snapshot?wait=x | ''                     | 400 | whole number

@@ -74,6 +74,11 @@ final class AdminNodes implements AutoCloseable {
         return running.get(name);
     }
 
+    /** An option for {@link #start} with which the nodes form a Pekko cluster. */
+    String seedOption() {
+        return "-Dpekko.cluster.seed-nodes=[\"pekko://murmuration@127.0.0.1:" + ports.get(0) + "\"]";
+    }
+
     void stop(String name) {
         running.remove(name).close();
     }

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +71,9 @@ final class RemoteCommandTest {
                 "members promote n1 --url URL",
                 "members replace n1 n2 --url URL",
                 "drain --url URL,URL/other",
+                "drain --url URL --node n2 --leaders-only",
+                "shards --url URL --group g",
+                "shards --url URL --service ../drain",
                 "backup --url URL",
                 "backup --url URL --out .",
                 "backup --url URL --out no-such-directory/file",
@@ -110,6 +114,54 @@ final class RemoteCommandTest {
         serve("groups", 404, "{\"code\": \"not_found\"}");
 
         assertThat(CommandRun.of("status", "--url", url).exits(3).err()).contains("use the management port");
+    }
+
+    @Test
+    void showsMovesAndWhyAServiceIsNotBalanced() {
+        serve("services", 200, "{\"services\": [{\"service\": \"s\"}]}");
+        serve("services/s", 200, """
+                {"service": "s", "balanced": false, "why": "n2 is down.", "shards": [],
+                 "nodes": [{"name": "n2", "zone": "", "state": "DEAD", "replicas": 7, "leaders": 0}],
+                 "moves": [{"group": "s-0-of-1", "kind": "REPAIR", "from": null, "to": "n3",
+                            "started": "2026-01-01T00:00:00.123Z", "failure": "The disk is full."}]}""");
+
+        CommandRun run = CommandRun.of("shards", "--url", url, "--wait", "--timeout", "2s")
+                .exits(1);
+
+        assertThat(run.out().replaceAll(" +", " "))
+                .contains(
+                        "n2 - dead 7 0",
+                        "s-0-of-1 repair - n3 2026-01-01T00:00:00Z",
+                        "The disk is full.",
+                        "s is not balanced. n2 is down.");
+    }
+
+    @Test
+    void tellsANodeWithoutServicesFromAnUnavailablePlacement() {
+        serve("groups", 200, GROUPS);
+        serve("services", 200, "{\"node\": \"n1\", \"services\": []}");
+        serve("services/s", 503, "{\"code\": \"placement_unavailable\", \"error\": \"No quorum.\"}");
+
+        assertThat(CommandRun.of("shards", "--url", url).exits(2).err()).contains("n1 runs no sharded service");
+        assertThat(CommandRun.of("drain", "--url", url, "--node", "n2").exits(2).err())
+                .contains("n1 runs none");
+        CommandRun.of("shards", "--url", url, "--service", "s").exits(1);
+    }
+
+    @Test
+    void sendsAnOlderNodeNoFieldThatItWouldRefuse() {
+        serve("groups", 200, GROUPS);
+        CompletableFuture<String> body = new CompletableFuture<>();
+        server.createContext("/murmuration/drain", exchange -> {
+            body.complete(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("{\"complete\": true}".getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+
+        CommandRun.of("drain", "--url", url).exits(0);
+
+        assertThat(body).isCompletedWithValue("{\"timeoutMillis\":120000}");
     }
 
     @Test

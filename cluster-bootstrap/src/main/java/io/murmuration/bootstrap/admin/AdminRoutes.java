@@ -3,6 +3,7 @@ package io.murmuration.bootstrap.admin;
 import static io.murmuration.bootstrap.admin.Routing.get;
 import static io.murmuration.bootstrap.admin.Routing.only;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.management.AdminAccess;
 import java.time.Duration;
 import java.util.Collections;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class AdminRoutes implements ManagementRouteProvider {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);
     private static final Set<String> ROOTS =
-            Set.of("groups", "explain", "drain", "undrain", "operations", "backups", "console");
+            Set.of("groups", "services", "explain", "drain", "undrain", "operations", "backups", "console");
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
     private static final Duration DOWNLOAD_STALL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -98,14 +99,19 @@ public final class AdminRoutes implements ManagementRouteProvider {
         return switch (pattern) {
             case "groups" -> get(request, statuses::get);
             case "explain" -> get(request, explanations::get);
-            case "groups/*" -> get(request, () -> node.status(node.replica(subject)));
-            case "groups/*/explain" -> get(request, () -> node.explain(node.replica(subject)));
+            case "groups/*" -> get(request, () -> node.status(node.rules(), node.replica(subject)));
+            case "groups/*/explain" -> get(request, () -> node.explain(node.rules(), node.replica(subject)));
             case "groups/*/view" -> get(request, () -> views.view(subject));
             case "groups/*/views" -> get(request, () -> views.views(subject));
+            case "services" ->
+                get(
+                        request,
+                        () -> CompletableFuture.completedStage(node.services().list(node.name())));
+            case "services/*" -> get(request, () -> placement(subject));
             case "operations/*" -> only(HttpMethods.GET, request, () -> operations.await(subject, waitOf(request)));
             case "backups/*" -> post(request, body -> CompletableFuture.completedStage(backups.download(subject)));
-            case "drain" -> start(request, body -> Drain.start(system, node, body));
-            case "undrain" -> post(request, this::undrain);
+            case "drain" -> start(request, this::drain);
+            case "undrain" -> post(request, body -> undrain(request, body));
             default -> {
                 if (!path.get(0).equals("groups") || !GroupActions.ALL.contains(action)) {
                     throw new ApiException(
@@ -122,9 +128,23 @@ public final class AdminRoutes implements ManagementRouteProvider {
         };
     }
 
-    private CompletionStage<HttpResponse> undrain(RequestBody body) {
-        body.allowing();
-        node.suspension().resumeAll();
+    private CompletionStage<ObjectNode> placement(String service) {
+        return node.services().placement(node.services().named(service)).thenApply(Documents::placement);
+    }
+
+    private Operations.Work drain(RequestBody body) {
+        return ReplicaDrain.isRequested(body)
+                ? new ReplicaDrain(system, node, body).start()
+                : Drain.start(system, node, body);
+    }
+
+    private CompletionStage<HttpResponse> undrain(HttpRequest request, RequestBody body) {
+        if (ReplicaDrain.isRequested(body)) {
+            Duration wait = waitOf(request);
+            return operations.await(operations.start(new ReplicaDrain(system, node, body)::cancel), wait);
+        }
+        body.allowing("replicas");
+        Drain.cancel(node);
         return CompletableFuture.completedStage(
                 Documents.response(200, Documents.object().put("node", node.name())));
     }

@@ -2,10 +2,12 @@ package io.murmuration.bootstrap.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.sharding.ShardedService;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -79,6 +81,12 @@ final class ClusterViews implements Extension {
     }
 
     CompletionStage<ObjectNode> views(String group) {
+        Optional<ShardedService> owner = local.services().ownerOf(group);
+        if (owner.isPresent() && local.find(group).isEmpty()) {
+            return local.services()
+                    .voters(owner.get(), group)
+                    .thenCompose(voters -> viewsOf(group).collectFrom(voters));
+        }
         List<String> members = local.members(group);
         return viewsOf(group).collect(members);
     }

@@ -35,20 +35,27 @@ final class Deadline {
 
     /** Repeats a probe until its value meets the condition or the time is up, and returns the last value. */
     <T> CompletionStage<T> poll(Supplier<CompletionStage<T>> probe, Predicate<T> condition) {
+        return poll(probe, condition, POLL);
+    }
+
+    <T> CompletionStage<T> poll(Supplier<CompletionStage<T>> probe, Predicate<T> condition, Duration interval) {
         CompletableFuture<T> last = new CompletableFuture<>();
-        poll(probe, condition, last);
+        poll(probe, condition, interval, last);
         return last;
     }
 
     /** Does not compose the stages, because a chain of thousands would complete recursively. */
-    private <T> void poll(Supplier<CompletionStage<T>> probe, Predicate<T> condition, CompletableFuture<T> last) {
+    private <T> void poll(
+            Supplier<CompletionStage<T>> probe, Predicate<T> condition, Duration interval, CompletableFuture<T> last) {
         CompletableFuture.completedStage(probe)
                 .thenCompose(Supplier::get)
                 .thenAccept(value -> {
                     if (condition.test(value) || isOver()) {
                         last.complete(value);
                     } else {
-                        system.scheduler().scheduleOnce(POLL, () -> poll(probe, condition, last), system.dispatcher());
+                        system.scheduler()
+                                .scheduleOnce(
+                                        interval, () -> poll(probe, condition, interval, last), system.dispatcher());
                     }
                 })
                 .exceptionally(failure -> {

@@ -12,6 +12,8 @@ import io.murmuration.Status;
 import io.murmuration.actor.metrics.CommandTally;
 import io.murmuration.actor.metrics.GroupHistory;
 import io.murmuration.actor.status.ReplicaView;
+import io.murmuration.bootstrap.health.HealthRules;
+import io.murmuration.sharding.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -36,16 +38,11 @@ final class Documents {
                 .withEntity(ContentTypes.APPLICATION_JSON, body + "\n");
     }
 
-    /** The rule of {@code /ready}. */
-    static boolean isHealthy(Status status) {
-        return status.leader() != null && status.why() == null;
-    }
-
-    static ObjectNode status(Status status) {
+    static ObjectNode status(Status status, HealthRules rules) {
         ObjectNode json = object().put("group", status.group())
                 .put("groupId", status.groupId())
                 .put("node", status.node())
-                .put("healthy", isHealthy(status))
+                .put("healthy", rules.isHealthy(status))
                 .put("why", status.why())
                 .put("role", status.role())
                 .put("term", status.term())
@@ -66,6 +63,8 @@ final class Documents {
         json.set("outgoing", array(status.outgoing()));
         json.set("learners", array(status.learners()));
         new TreeMap<>(status.matched()).forEach(json.putObject("matched")::put);
+        rules.serviceOf(status.group())
+                .ifPresent(service -> json.put("service", service).put("moving", rules.isMoving(status.group())));
         return json;
     }
 
@@ -77,8 +76,10 @@ final class Documents {
         return withFindings(json, explanation);
     }
 
-    static ObjectNode view(ReplicaView view, List<GroupHistory.Event> history, CommandTally.Counts commands) {
-        ObjectNode json = withFindings(status(view.status()), view.explanation())
+    static ObjectNode view(
+            ReplicaView view, HealthRules rules, List<GroupHistory.Event> history, CommandTally.Counts commands) {
+        ObjectNode json = withFindings(
+                        status(view.status(), rules), rules.withoutMoves(view.explanation(), view.status()))
                 .put("quiescent", view.quiescent())
                 .put("electionTimeoutMillis", view.electionTimeout().toMillis())
                 .put("nowMillis", System.currentTimeMillis());
@@ -138,6 +139,44 @@ final class Documents {
         json.set("differing", array(comparison.differing()));
         comparison.hashes().forEach(json.putObject("hashes")::put);
         comparison.unanswered().forEach(json.putObject("unanswered")::put);
+        return json;
+    }
+
+    static ObjectNode placement(Placement placement) {
+        ObjectNode json = object().put("service", placement.service())
+                .put("replicationFactor", placement.replicationFactor())
+                .put("balanced", placement.balanced())
+                .put("why", placement.why())
+                .put("replicaMoves", placement.replicaMoves())
+                .put("leaderMoves", placement.leaderMoves());
+        json.set("placementVoters", array(placement.placementVoters()));
+        ArrayNode nodes = json.putArray("nodes");
+        for (Placement.Node node : placement.nodes()) {
+            nodes.addObject()
+                    .put("name", node.name())
+                    .put("zone", node.zone())
+                    .put("state", node.state().name())
+                    .put("replicas", node.replicas())
+                    .put("leaders", node.leaders());
+        }
+        ArrayNode moves = json.putArray("moves");
+        for (Placement.Move move : placement.moves()) {
+            moves.addObject()
+                    .put("group", move.group())
+                    .put("kind", move.kind().name())
+                    .put("from", move.from())
+                    .put("to", move.to())
+                    .put("started", move.started().toString())
+                    .put("failure", move.failure());
+        }
+        ArrayNode shards = json.putArray("shards");
+        for (Placement.Shard shard : placement.shards()) {
+            shards.addObject()
+                    .put("number", shard.number())
+                    .put("group", shard.group())
+                    .put("leader", shard.leader())
+                    .set("voters", array(shard.voters()));
+        }
         return json;
     }
 

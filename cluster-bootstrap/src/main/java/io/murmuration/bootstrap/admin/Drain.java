@@ -4,6 +4,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Replica;
 import io.murmuration.Status;
+import io.murmuration.bootstrap.health.ReplicaSurvey;
+import io.murmuration.sharding.ShardedService;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,31 +37,71 @@ final class Drain {
     private final LocalNode node;
     private final Supplier<List<Replica<?>>> replicas;
     private final Deadline deadline;
+    private final Deadline earliestEnd;
     /** The new leader, by group. */
     private final Map<String, String> moved = new ConcurrentSkipListMap<>();
     /** Why the last attempt failed, by group. */
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
-    private Drain(ActorSystem system, LocalNode node, Supplier<List<Replica<?>>> replicas, Deadline deadline) {
+    private Drain(
+            ActorSystem system,
+            LocalNode node,
+            Supplier<List<Replica<?>>> replicas,
+            Deadline deadline,
+            Duration atLeast) {
         this.system = system;
         this.node = node;
         this.replicas = replicas;
         this.deadline = deadline;
+        this.earliestEnd = new Deadline(system, atLeast);
     }
 
     /** Drains the group that the body names, or all groups. */
     static Operations.Work start(ActorSystem system, LocalNode node, RequestBody body) {
-        Deadline deadline = new Deadline(system, body.allowing("group").timeout());
+        Deadline deadline =
+                new Deadline(system, body.allowing("group", "replicas").timeout());
         Replica<?> only = body.optionalName("group").map(node::replica).orElse(null);
-        if (only == null) {
-            node.suspension().suspendAll();
-        } else {
+        if (only != null) {
             node.suspension().suspend(only.group());
+            Operations.Work work = new Drain(system, node, () -> List.of(only), deadline, Duration.ZERO).work();
+            return node.services()
+                    .ownerOf(only.group())
+                    .flatMap(service -> PlacementGuard.check(Services.nameOf(service), only.group(), "transfer"))
+                    .map(work::withNote)
+                    .orElse(work);
         }
-        Drain drain = new Drain(system, node, () -> only == null ? node.replicas() : List.of(only), deadline);
+        node.suspension().suspendAll();
+        Collection<ShardedService> services = node.services().all();
+        services.forEach(service -> service.admin().avoidLeadership(true));
+        // A placement hands leaderships back until this node's next report has reached it.
+        Duration atLeast = services.isEmpty()
+                ? Duration.ZERO
+                : system.settings()
+                        .config()
+                        .getDuration("murmuration.sharding.refresh-interval")
+                        .multipliedBy(3);
+        return new Drain(system, node, node::replicas, deadline, atLeast).work();
+    }
+
+    /** Drains the groups that belong to no sharded service. */
+    static CompletionStage<ObjectNode> ofUnshardedGroups(ActorSystem system, LocalNode node, Deadline deadline) {
+        node.suspension().suspendAll();
+        Supplier<List<Replica<?>>> unsharded = () -> node.replicas().stream()
+                .filter(replica -> node.services().ownerOf(replica.group()).isEmpty())
+                .toList();
+        return new Drain(system, node, unsharded, deadline, Duration.ZERO).round(true, 0);
+    }
+
+    /** Lets priorities and placements move leaderships to this node again. */
+    static void cancel(LocalNode node) {
+        node.suspension().resumeAll();
+        node.services().all().forEach(service -> service.admin().avoidLeadership(false));
+    }
+
+    private Operations.Work work() {
         return new Operations.Work(
-                drain.round(true, 0),
-                () -> CompletableFuture.completedStage("Leaderships moved so far: " + drain.moved.size() + "."));
+                round(true, 0),
+                () -> CompletableFuture.completedStage("Leaderships moved so far: " + moved.size() + "."));
     }
 
     private record Held(Replica<?> replica, Status status) {
@@ -75,14 +119,16 @@ final class Drain {
         return held().thenCompose(held -> {
             boolean stuck = fruitless >= FRUITLESS_ROUNDS_MAX
                     || held.stream().allMatch(each -> each.isOnlyVoter() && failures.containsKey(groupOf(each)));
-            if (!first && (stuck || deadline.isOver())) {
+            if (!first && ((stuck && earliestEnd.isOver()) || deadline.isOver())) {
                 return CompletableFuture.completedStage(result(held));
             }
             return Source.from(held)
                     .mapAsyncUnordered(TRANSFERS_MAX, this::move)
                     .runWith(Sink.fold(false, (any, one) -> any || one), system)
                     .thenCompose(any -> Patterns.after(
-                            node.electionTimeout(), system, () -> round(false, any ? 0 : fruitless + 1)));
+                            node.electionTimeout(),
+                            system,
+                            () -> round(false, any || !earliestEnd.isOver() ? 0 : fruitless + 1)));
         });
     }
 
@@ -91,7 +137,7 @@ final class Drain {
     }
 
     private CompletionStage<List<Held>> held() {
-        return LocalNode.all(replicas.get().stream()
+        return ReplicaSurvey.all(replicas.get().stream()
                         .map(replica -> replica.status().thenApply(status -> new Held(replica, status)))
                         .toList())
                 .thenApply(all -> all.stream().filter(Held::mayLead).toList());

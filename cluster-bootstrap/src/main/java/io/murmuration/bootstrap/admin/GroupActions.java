@@ -6,6 +6,7 @@ import io.murmuration.MembersView;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.Status;
+import io.murmuration.bootstrap.health.HealthRules;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -55,6 +56,14 @@ final class GroupActions {
 
     /** Validates the body and starts one of {@link #ALL}. */
     Operations.Work start(String action, RequestBody body) {
+        Optional<String> note = node.services()
+                .ownerOf(replica.group())
+                .flatMap(service -> PlacementGuard.check(Services.nameOf(service), replica.group(), action));
+        Operations.Work work = startUnguarded(action, body);
+        return note.map(work::withNote).orElse(work);
+    }
+
+    private Operations.Work startUnguarded(String action, RequestBody body) {
         return switch (action) {
             case "members/add" -> change(body.allowing("nodes").names("nodes"), replica.members()::add);
             case "members/remove" -> change(body.allowing("nodes").names("nodes"), replica.members()::remove);
@@ -175,11 +184,12 @@ final class GroupActions {
                 .thenCompose(before -> {
                     requireReseedable(before);
                     replica.reseed();
-                    return deadline.atMost(RESEED_START).poll(replica::status, status -> !Documents.isHealthy(status));
+                    return deadline.atMost(RESEED_START)
+                            .poll(replica::status, status -> !HealthRules.participates(status));
                 })
-                .thenCompose(begun -> deadline.poll(replica::status, Documents::isHealthy))
+                .thenCompose(begun -> deadline.poll(replica::status, HealthRules::participates))
                 .thenApply(status -> {
-                    if (!Documents.isHealthy(status)) {
+                    if (!HealthRules.participates(status)) {
                         throw ApiException.outcomeUnknown("The replica is not healthy yet. " + status.why());
                     }
                     return result().put("applied", status.applied());

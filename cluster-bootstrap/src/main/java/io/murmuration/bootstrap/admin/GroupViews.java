@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Collects every member's own view of one group, and keeps the last view of each. Thread-safe. */
 final class GroupViews {
@@ -39,6 +40,11 @@ final class GroupViews {
 
     /** Completes within a second. It starts with this node and these members, and adds those that their views name. */
     CompletionStage<ObjectNode> collect(List<String> members) {
+        return collectFrom(Stream.concat(Stream.of(self), members.stream()).toList());
+    }
+
+    /** Like {@link #collect}, on a node that has no replica of the group. */
+    CompletionStage<ObjectNode> collectFrom(List<String> members) {
         long since = System.nanoTime();
         return refresh(members, new HashSet<>(), since).thenApply(done -> document(members, since));
     }
@@ -62,7 +68,6 @@ final class GroupViews {
     private SortedMap<String, NodeView> named(List<String> members) {
         SortedMap<String, NodeView> named = new TreeMap<>();
         Deque<String> open = new ArrayDeque<>(members);
-        open.addFirst(self);
         while (!open.isEmpty() && named.size() < NODES_MAX) {
             String node = open.removeFirst();
             if (!named.containsKey(node)) {

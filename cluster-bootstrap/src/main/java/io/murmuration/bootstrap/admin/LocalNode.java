@@ -7,13 +7,15 @@ import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.node.QuarantineStatus;
 import io.murmuration.actor.replica.PrioritySuspension;
+import io.murmuration.bootstrap.health.HealthRules;
+import io.murmuration.bootstrap.health.ReplicaSurvey;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +25,19 @@ final class LocalNode {
     private static final int NAMES_SHOWN_MAX = 10;
 
     private final ActorSystem system;
+    private final Services services;
 
     LocalNode(ActorSystem system) {
         this.system = system;
+        this.services = new Services(system);
+    }
+
+    Services services() {
+        return services;
+    }
+
+    HealthRules rules() {
+        return HealthRules.of(Adapter.toTyped(system));
     }
 
     String name() {
@@ -60,7 +72,7 @@ final class LocalNode {
         return (GatewayReplica<?>) find(group).orElseThrow(() -> unknown(group, ""));
     }
 
-    private Optional<Replica<?>> find(String group) {
+    Optional<Replica<?>> find(String group) {
         return murmuration().replicas().stream()
                 .filter(replica -> replica.group().equals(group))
                 .findFirst();
@@ -82,22 +94,30 @@ final class LocalNode {
                         + ". Check the name, or ask a member of that group.");
     }
 
-    CompletionStage<ObjectNode> status(Replica<?> replica) {
+    CompletionStage<ObjectNode> status(HealthRules rules, Replica<?> replica) {
         return replica.status()
-                .thenApply(status ->
-                        Documents.status(status).put("drained", suspension().covers(replica.group())));
+                .thenApply(status -> Documents.status(status, rules)
+                        .put("drained", suspension().covers(replica.group())));
     }
 
-    CompletionStage<ObjectNode> explain(Replica<?> replica) {
-        return replica.explain().thenApply(Documents::explanation);
+    CompletionStage<ObjectNode> explain(HealthRules rules, Replica<?> replica) {
+        if (rules.serviceOf(replica.group()).isEmpty()) {
+            return replica.explain().thenApply(Documents::explanation);
+        }
+        // A view has the status and the findings of the same moment.
+        return ((GatewayReplica<?>) replica).view().thenApply(view -> {
+            ObjectNode json = Documents.explanation(rules.withoutMoves(view.explanation(), view.status()));
+            return rules.isPlacementWithoutQuorum(view.status()) ? json.put("healthy", true) : json;
+        });
     }
 
     CompletionStage<ObjectNode> view(String group) {
         GatewayReplica<?> replica = viewed(group);
         GroupRecorder recorder = replica.recorder();
         return replica.view()
-                .thenApply(view -> Documents.view(view, recorder.history().events(), recorder.commands())
-                        .put("drained", suspension().covers(group)));
+                .thenApply(
+                        view -> Documents.view(view, rules(), recorder.history().events(), recorder.commands())
+                                .put("drained", suspension().covers(group)));
     }
 
     /** The members that the replica knew last. Unlike a status, this does not wait for a stalled replica. */
@@ -106,36 +126,32 @@ final class LocalNode {
     }
 
     /** Asks all replicas at once, so that the report takes two seconds at most, however many of them are stalled. */
-    CompletionStage<ObjectNode> report(Function<Replica<?>, CompletionStage<ObjectNode>> ask) {
-        String why = problem();
-        return all(replicas().stream().map(ask).toList()).thenApply(groups -> {
-            boolean healthy = why == null
-                    && groups.stream().allMatch(group -> group.path("healthy").asBoolean());
+    CompletionStage<ObjectNode> report(BiFunction<HealthRules, Replica<?>, CompletionStage<ObjectNode>> ask) {
+        HealthRules rules = rules();
+        String why = problem(rules);
+        Predicate<ObjectNode> healthy = group -> group.path("healthy").asBoolean();
+        return new ReplicaSurvey<>(Adapter.toTyped(system), ask, healthy).run().thenApply(groups -> {
             ObjectNode json = Documents.object()
                     .put("node", name())
-                    .put("healthy", healthy)
+                    .put("healthy", why == null && groups.stream().allMatch(healthy))
                     .put("why", why);
+            rules.services().forEach(json.putArray("services")::add);
             json.putArray("groups").addAll(groups);
             return json;
         });
     }
 
-    static <T> CompletionStage<List<T>> all(List<CompletionStage<T>> stages) {
-        List<CompletableFuture<T>> futures =
-                stages.stream().map(CompletionStage::toCompletableFuture).toList();
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
-    }
-
     /** Why {@code /ready} fails although no replica reports a problem, or null. */
-    private @Nullable String problem() {
+    private @Nullable String problem(HealthRules rules) {
         Murmuration murmuration = murmuration();
         if (!murmuration.failed().isEmpty()) {
             return "The groups " + murmuration.failed() + " have ended on this node. Restart the process.";
         }
-        if (!murmuration.hasGroups() && system.settings().config().getBoolean("murmuration.bootstrap.storage")) {
+        if (!murmuration.hasGroups()
+                && rules.services().isEmpty()
+                && system.settings().config().getBoolean("murmuration.bootstrap.storage")) {
             return "This node has not started any group.";
         }
-        return QuarantineStatus.get(system).restartReason().orElse(null);
+        return QuarantineStatus.get(system).restartReason().or(rules::problem).orElse(null);
     }
 }

@@ -31,6 +31,11 @@ final class Operations {
         boolean isDone() {
             return result.toCompletableFuture().isDone();
         }
+
+        /** Adds something that the operator should know to the result. */
+        Work withNote(String note) {
+            return new Work(result.thenApply(json -> json.put("note", note)), progress);
+        }
     }
 
     Operations(ActorSystem system) {

@@ -1,0 +1,84 @@
+package io.murmuration.bootstrap.health;
+
+import io.murmuration.Murmuration;
+import io.murmuration.Replica;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.pattern.Patterns;
+
+/**
+ * Asks all replicas on this node at once. A node with a sharded service asks the unhealthy ones a second time: a move
+ * may have begun or ended during the first, and a leadership transfer leaves followers without a leader for a moment.
+ *
+ * @param <T> the answer of one replica
+ */
+public final class ReplicaSurvey<T> {
+    private static final Duration SECOND_LOOK_AFTER = Duration.ofMillis(250);
+
+    /** A slower first look has met a stalled replica, and a second one would exceed the health check's timeout. */
+    private static final Duration FIRST_LOOK_MAX = Duration.ofSeconds(1);
+
+    private final ActorSystem<?> system;
+    private final BiFunction<HealthRules, Replica<?>, CompletionStage<T>> ask;
+    private final Predicate<T> healthy;
+
+    private record Answer<T>(Replica<?> replica, T value) {}
+
+    /** Creates a survey, which may be run many times. */
+    public ReplicaSurvey(
+            ActorSystem<?> system, BiFunction<HealthRules, Replica<?>, CompletionStage<T>> ask, Predicate<T> healthy) {
+        this.system = system;
+        this.ask = ask;
+        this.healthy = healthy;
+    }
+
+    /** Returns the answers, sorted by group, within about two seconds. */
+    public CompletionStage<List<T>> run() {
+        long began = System.nanoTime();
+        List<Replica<?>> replicas = Murmuration.get(system).replicas().stream()
+                .sorted(Comparator.comparing(Replica::group))
+                .toList();
+        HealthRules rules = HealthRules.of(system);
+        return all(replicas.stream().map(replica -> answer(rules, replica)).toList())
+                .thenCompose(answers -> {
+                    boolean settled = rules.services().isEmpty()
+                            || System.nanoTime() - began > FIRST_LOOK_MAX.toNanos()
+                            || answers.stream().map(Answer::value).allMatch(healthy);
+                    return settled
+                            ? CompletableFuture.completedStage(answers)
+                            : Patterns.after(SECOND_LOOK_AFTER, system, () -> secondLook(answers));
+                })
+                .thenApply(answers -> answers.stream().map(Answer::value).toList());
+    }
+
+    private CompletionStage<List<Answer<T>>> secondLook(List<Answer<T>> first) {
+        HealthRules rules = HealthRules.of(system);
+        Set<Replica<?>> running = Murmuration.get(system).replicas().stream().collect(Collectors.toSet());
+        return all(first.stream()
+                .filter(answer -> running.contains(answer.replica()))
+                .map(answer -> healthy.test(answer.value())
+                        ? CompletableFuture.completedStage(answer)
+                        : answer(rules, answer.replica()))
+                .toList());
+    }
+
+    private CompletionStage<Answer<T>> answer(HealthRules rules, Replica<?> replica) {
+        return ask.apply(rules, replica).thenApply(value -> new Answer<>(replica, value));
+    }
+
+    /** The values of all stages, in order. */
+    public static <V> CompletionStage<List<V>> all(List<CompletionStage<V>> stages) {
+        List<CompletableFuture<V>> futures =
+                stages.stream().map(CompletionStage::toCompletableFuture).toList();
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
+    }
+}
