@@ -49,6 +49,11 @@ return (async () => {
     check('a leader needs a majority that answers it or the console', [tone(true), tone(false)], ['warn', 'bad']);
   }
   {
+    const arriving = moving => verdict(new Comparison().compare([node('n1', 0, 1), node('n2', 0, 1), node('n3', 0, 1),
+      node('n4', 0, 0, {node: 'n4', role: 'waiting', leader: null, members: [], healthy: moving, moving})])).tone;
+    check('a replica that is moving is no problem', [arriving(true), arriving(false)], ['ok', 'warn']);
+  }
+  {
     const terms = [{term: 1, first: 1, last: 5e6}, {term: 2, first: 5e6 + 1, last: 5e6 + 1}];
     const cut = node('n2', 0, 5e6 + 4, {commit: 5e6 + 1, applied: 5e6 + 1,
       terms: [...terms, {term: 3, first: 5e6 + 2, last: 5e6 + 4}]}).view;

@@ -1,41 +1,63 @@
-// Shows the page that the URL's fragment names: #/groups/NAME, or else the overview.
+// Shows the page that the URL's fragment names: #/groups/NAME, #/services/NAME, or else the overview.
 
 import {h, render} from './dom.js';
 import {mountGroupView} from './group-view.js';
 import {Overview} from './overview.js';
+import {ServiceView} from './service-view.js';
 
 const base = new URL('..', import.meta.url);
-const [title, trail, overviewPage, groupPage] =
-  ['title', 'trail', 'overview', 'group'].map(id => document.getElementById(id));
+const [title, trail, overviewPage, servicePage, groupPage] =
+  ['title', 'trail', 'overview', 'service', 'group'].map(id => document.getElementById(id));
 const overview = new Overview(overviewPage, base);
-let shown = null;
-let overviewScroll = 0;
+let serviceView = null;
+/** The open page, after those that the user came through: `{kind, name, hash, scroll}`. */
+let path = [{kind: 'overview', name: 'Groups', hash: '#/'}];
+let polling = null;
 
-function groupInUrl() {
-  const name = /^#\/groups\/(.+)$/.exec(location.hash)?.[1] ?? null;
+function pageInUrl() {
+  const [hash, kind, name] = /^#\/(group|service)s\/(.+)$/.exec(location.hash) ?? [];
+  if (!hash) return path[0];
   try {
-    return name && decodeURIComponent(name);
+    return {kind, name: decodeURIComponent(name), hash};
   } catch {
-    return name; // The node will say that it has no such group.
+    return {kind, name, hash}; // The node will say that it does not know the name.
   }
 }
 
+function pathTo(page) {
+  const passed = path.findIndex(each => each.hash === page.hash);
+  if (passed >= 0) return path.slice(0, passed + 1);
+  const service = path.find(each => each.kind === 'service' && page.name.startsWith(`${each.name}-`));
+  return [path[0], page.kind === 'group' && service, page].filter(Boolean);
+}
+
+function start({kind, name}) {
+  if (kind === 'group') return mountGroupView(groupPage, {base, group: name});
+  if (kind === 'overview') return overview.start();
+  if (serviceView?.name !== name) serviceView = new ServiceView(servicePage, base, name);
+  return serviceView.start();
+}
+
 function show() {
-  const left = shown;
-  const group = groupInUrl();
-  if (left && !left.group) overviewScroll = scrollY;
-  left?.polling.stop();
+  const first = !polling;
+  const before = path;
+  before.at(-1).scroll = scrollY;
+  polling?.stop();
+  path = pathTo(pageInUrl());
+  const page = path.at(-1);
 
-  title.textContent = group ?? 'Groups';
-  document.title = `${group ?? 'Groups'} · ${location.host} · Murmuration`;
-  render(trail, group && h('a', {href: '#/'}, 'Groups'));
-  overviewPage.hidden = Boolean(group);
+  title.textContent = page.name;
+  document.title = `${page.name} · ${location.host} · Murmuration`;
+  render(trail, path.slice(0, -1).map(({name, hash}) => h('span', {key: hash}, h('a', {href: hash}, name))));
+  overviewPage.hidden = page.kind !== 'overview';
+  servicePage.hidden = page.kind !== 'service';
   groupPage.replaceChildren();
-  shown = {group, polling: group ? mountGroupView(groupPage, {base, group}) : overview.start()};
+  polling = start(page);
 
-  if (!left) return;
-  scrollTo(0, group ? 0 : overviewScroll);
-  const link = !group && left.group && overviewPage.querySelector(`[data-group="${CSS.escape(left.group)}"] a`);
+  if (first) return;
+  scrollTo(0, page.scroll ?? 0);
+  const left = before.includes(page) && before[path.length];
+  const link = left && document.querySelector(`#${page.kind} [data-${left.kind}="${CSS.escape(left.name)}"] a`);
   (link || title).focus();
 }
 

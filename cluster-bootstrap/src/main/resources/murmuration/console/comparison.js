@@ -10,6 +10,10 @@ const COMMITS_KEPT = 120;
 /** A replica in any other role reports no term, leader or log that could be compared. */
 export const participates = view => RAFT_ROLES.includes(view.role);
 
+/** A replica that a sharded service is adding or removing is expected to differ, until it votes. */
+export const isInTransit = view => Boolean(view?.moving && view.healthy)
+  && !(participates(view) && view.members.includes(view.node));
+
 export class Comparison {
   /** The leader's recent commit indexes, oldest first. */
   #commits = [];
@@ -19,7 +23,7 @@ export class Comparison {
    * node knows a current one. Each node gains `differences` (`{about, sentence}`) and `conflictFrom` (index or null).
    */
   compare(nodes) {
-    const current = nodes.filter(node => !node.stale && participates(node.view));
+    const current = nodes.filter(node => !node.stale && participates(node.view) && !isInTransit(node.view));
     const reference = current.filter(({view}) => view.leader && !isDeposed(view, current)).sort(byAuthority)[0] ?? null;
     this.#remember(reference);
     const newestTerm = Math.max(...current.map(node => node.view.term));

@@ -5,7 +5,7 @@ import {Comparison} from './comparison.js';
 import {h, render} from './dom.js';
 import {logStrips} from './log-strips.js';
 import {nodeCard} from './node-card.js';
-import {banner, explainFailure} from './notices.js';
+import {banner, explainFailure, panel} from './notices.js';
 import {getJson, poll} from './poll.js';
 import {Samples} from './samples.js';
 import {Timeline} from './timeline.js';
@@ -85,8 +85,4 @@ function headline({failure, server, loadedAt, incomplete}, compared) {
   if (incomplete) return banner('verdict', 'unknown', 'Asking the nodes…');
   const {tone, sentence} = verdict(compared);
   return banner('verdict', tone, sentence);
-}
-
-function panel(title, hint, content) {
-  return h('section.panel', {key: title}, h('header', null, h('h2', null, title), h('p.note', null, hint)), content);
 }

@@ -1,6 +1,6 @@
 // One node's own view of the group.
 
-import {participates} from './comparison.js';
+import {isInTransit, participates} from './comparison.js';
 import {h} from './dom.js';
 import {age, number} from './format.js';
 import {finding, icon} from './notices.js';
@@ -39,6 +39,7 @@ export function nodeCard(node, serves, actions) {
 function condition({view, stale, ageMillis, differences}) {
   if (!view) return ['unknown', 'No view'];
   if (stale) return ['unknown', `Stale, ${age(ageMillis)} old`];
+  if (isInTransit(view)) return ['ok', 'Moving'];
   if (differences.some(({about}) => about !== 'last' && about !== 'applied')) return ['bad', 'Disagrees'];
   if (differences.length) return ['bad', 'Lags'];
   if (!participates(view)) return ['bad', 'Not participating'];

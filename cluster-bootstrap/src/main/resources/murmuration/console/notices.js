@@ -1,4 +1,4 @@
-// The icons, banners and findings that the overview and the group view share.
+// The icons, banners, panels and findings that the pages share.
 
 import {h} from './dom.js';
 import {age, words} from './format.js';
@@ -15,6 +15,10 @@ export function banner(kind, tone, sentence, detail) {
     h('div', null, h('p.sentence', {role: 'status'}, sentence), detail && h('p.detail', null, detail)));
 }
 
+export function panel(title, hint, content) {
+  return h('section.panel', {key: title}, h('header', null, h('h2', null, title), h('p.note', null, hint)), content);
+}
+
 export function finding({kind, about, sentence}) {
   return h('li.finding', {key: `${kind} ${about}`}, h('strong', null, words(kind), ': '), sentence);
 }
@@ -29,6 +33,8 @@ export function explainFailure(error, node, loadedAt) {
       + ' page, and enter the token as the password, with any user name.'];
   }
   if (error.code === 'unknown_group') return [`${who} has no such group.`, shown + error.message];
+  if (error.code === 'unknown_service') return [`${who} has no such service.`, shown + error.message];
+  if (error.code === 'placement_unavailable') return ['The placement is unavailable.', shown + error.message];
   if (error.status) return [`${who} answers with HTTP ${error.status}.`, `${shown}${error.message} Retrying.`];
   return [`${who} does not answer.`,
     `${shown}Retrying. The other nodes may be fine: open the console on one of them.`];

@@ -2,6 +2,7 @@
 
 import {h, render} from './dom.js';
 import {byName, count, number, words} from './format.js';
+import {moveFocus} from './keys.js';
 import {banner, explainFailure, icon} from './notices.js';
 import {getJson, poll} from './poll.js';
 
@@ -46,6 +47,7 @@ export class Overview {
       (!this.#tone || group.tone === this.#tone) && terms.every(term => group.searched.includes(term)));
     render(this.#element,
       this.#headline(),
+      this.#report?.services?.length > 0 && serviceLinks(this.#report.services),
       groups.length > 0 && h('section.panel.overview', {class: this.#failure && 'stale', onkeydown: moveFocus},
         this.#controls(groups),
         matching.length ? table(matching.slice(0, this.#rowsMax)) : h('p.empty', null, 'No group matches.'),
@@ -67,8 +69,11 @@ export class Overview {
     const report = this.#report;
     if (this.#failure) return banner('verdict', 'bad', ...explainFailure(this.#failure, report?.node, report?.at));
     if (!report) return banner('verdict', 'unknown', 'Asking the node…');
-    const {node, why, groups} = report;
+    const {node, why, groups, services} = report;
     if (why) return banner('verdict', 'bad', `${node} is not ready.`, why);
+    if (!groups.length && services?.length) {
+      return banner('verdict', 'ok', `${node} is ready, and has no replicas.`, 'It passes requests to other nodes.');
+    }
     if (!groups.length) {
       return banner('verdict', 'unknown', `${node} runs no groups.`, 'They appear when the application starts them.');
     }
@@ -110,13 +115,21 @@ export class Overview {
   }
 }
 
+function serviceLinks(services) {
+  return h('section.panel.services', null,
+    h('h2', null, 'Sharded services'),
+    h('ul', null, services.map(name => h('li', {key: name, 'data-service': name},
+      h('a', {href: `#/services/${encodeURIComponent(name)}`}, name)))));
+}
+
 function rank(statuses, explanations) {
   const explained = new Map(explanations.map(each => [each.group, each]));
   const order = Object.keys(TONES);
   return statuses.map(status => {
     const {healthy = true, findings = []} = explained.get(status.group) ?? {};
     const tone = !status.healthy || !healthy ? 'bad' : findings.length ? 'warn' : 'ok';
-    const reason = findings[0]?.sentence ?? status.why ?? (status.leader ? '' : 'No leader is known.');
+    const own = status.why ?? (status.leader ? '' : 'No leader is known.');
+    const reason = findings[0]?.sentence ?? (status.moving && status.healthy ? 'The replica is moving.' : own);
     const kinds = [...new Set(findings.map(each => words(each.kind)))].join(', ');
     const searched = [status.group, status.role, kinds, reason].join(' ').toLowerCase();
     return {...status, tone, reason, kinds, searched};
@@ -142,18 +155,4 @@ function row(group) {
     h('td.minor', null, group.leader ?? 'none'),
     h('td.minor.numeric', null, number(group.term)),
     h('td.minor.numeric', null, number(group.commit)));
-}
-
-/** The arrow keys move between the filter and the groups, and Enter in the filter opens the first match. */
-function moveFocus(event) {
-  const stops = [...event.currentTarget.querySelectorAll('input, tbody a')];
-  const at = stops.indexOf(event.target);
-  if (at < 0 || event.altKey || event.ctrlKey || event.metaKey || event.isComposing) return;
-  const step = {ArrowDown: 1, ArrowUp: -1}[event.key];
-  if (step) {
-    event.preventDefault();
-    stops[at + step]?.focus();
-  } else if (event.key === 'Enter' && at === 0) {
-    stops[1]?.click();
-  }
 }

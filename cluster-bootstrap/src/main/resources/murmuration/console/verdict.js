@@ -1,6 +1,6 @@
 // Sums up a group in one sentence. It holds no index or age, so it changes only when the situation does.
 
-import {participates} from './comparison.js';
+import {isInTransit, participates} from './comparison.js';
 import {list, words} from './format.js';
 
 const TOPICS = {group: 'the group id', term: 'the term', leader: 'the leader', members: 'the members', log: 'the log'};
@@ -29,9 +29,11 @@ export function verdict({nodes, reference}) {
   }
   if (problems.length) return {tone: 'warn', sentence: `${leads}, but ${problems.join('; ')}.`};
 
-  const agreed = nodes.length === 1
+  const moving = clause(current.filter(node => isInTransit(node.view)), 'is moving', 'are moving');
+  const all = nodes.length === 1
     ? `${leads} as the only member`
     : `${leads} and ${nodes.length === 2 ? 'both' : `all ${nodes.length}`} nodes agree`;
+  const agreed = moving ? `${leads}, and the replica on ${moving}` : all;
   const reporting = current.filter(node => node.view.findings.length);
   if (!reporting.length) return {tone: 'ok', sentence: `${agreed}.`};
   const kinds = new Set(reporting.flatMap(node => node.view.findings.map(each => words(each.kind).toLowerCase())));
@@ -49,7 +51,7 @@ function backs({name, view, stale}, reference) {
 function describeProblems(nodes) {
   const disputed = node => node.differences.map(each => TOPICS[each.about]).filter(Boolean);
   const dissenting = nodes.filter(node => disputed(node).length);
-  const absent = nodes.filter(node => !node.stale && !participates(node.view));
+  const absent = nodes.filter(node => !node.stale && !participates(node.view) && !isInTransit(node.view));
   const topics = list([...new Set(dissenting.flatMap(disputed))]);
   return [
     clause(dissenting, `disagrees about ${topics}`, `disagree about ${topics}`),
