@@ -67,6 +67,27 @@ class QueryTrackerTest {
         return sent;
     }
 
+    @Test
+    void aJoiningReplicaSendsItsQueriesToTheLeaderInsteadOfFormerMembers() {
+        joined().ask(LONG);
+        assertThat(one().node()).isIn(THREE);
+
+        effects.addAll(client.leaderIs(4, "n9", now));
+        assertThat(one().node()).isEqualTo("n9");
+        ask(LONG);
+        assertThat(one().node()).isEqualTo("n9");
+    }
+
+    @Test
+    void stopsWaitingForANodeThatHasLeftTheGroup() {
+        joined().ask(LONG);
+        assertThat(one().node()).isIn(THREE);
+
+        effects.addAll(client.onlyMembers(List.of("n4"), now));
+
+        assertThat(one().node()).isEqualTo("n4");
+    }
+
     private Effect.SendQuery one() {
         List<Effect.SendQuery> sent = sent();
         assertThat(sent).hasSize(1);

@@ -21,6 +21,7 @@ import io.murmuration.core.model.StoreRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +89,29 @@ class PeerMonitorTest {
     private static Members others(String... nodes) {
         return Members.voting(
                 Stream.of(nodes).map(node -> new Peer(node, OTHER)).toList());
+    }
+
+    @Test
+    void aPlacedReplicaWithoutALeaderAsksEveryNodeInTurnAndNewContactsAtOnce() {
+        Members former = Members.voting(List.of(peer("n1"), peer("n2")));
+        List<String> cluster =
+                IntStream.rangeClosed(3, 200).mapToObj(n -> "n" + n).toList();
+        PeerMonitor monitor = monitor(former, former);
+        long now = 0;
+        for (; now < 200 * T; now += T / 2) {
+            int before = effects.size();
+            monitor.suggested(List.of(), now);
+            monitor.tick(cluster, now);
+            assertThat(effects.size() - before).isLessThan(40);
+        }
+        assertThat(effects)
+                .containsAll(cluster.stream().map(node -> node + " AreYouEmpty").toList());
+
+        effects.clear();
+        monitor.suggested(List.of("new"), now);
+        monitor.tick(cluster, now);
+
+        assertThat(effects).contains("new AreYouEmpty");
     }
 
     private boolean halts(Members founded, Members current, Members original) {

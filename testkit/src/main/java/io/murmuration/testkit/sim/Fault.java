@@ -105,5 +105,12 @@ public enum Fault {
      *
      * @since 0.1.0
      */
-    UNRELIABLE_RECEIVER
+    UNRELIABLE_RECEIVER,
+    /**
+     * Not a fault: replicas start as with {@code Murmuration.create} and {@code join}, with contacts that may be wrong.
+     * Only in runs that allow at most ten kinds of fault.
+     *
+     * @since 0.1.0
+     */
+    PLACED
 }

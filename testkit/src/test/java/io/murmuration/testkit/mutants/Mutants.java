@@ -53,6 +53,7 @@ final class Mutants {
         all.addAll(ManagedMutants.timers());
         all.addAll(ManagedMutants.effects());
         all.addAll(ManagedMutants.keysAndRejections());
+        all.addAll(PlacementMutants.moving());
         return all;
     }
 }

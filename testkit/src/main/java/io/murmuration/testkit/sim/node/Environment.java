@@ -106,6 +106,11 @@ public interface Environment {
         return List.of();
     }
 
+    /** The nodes that the application expects to be members, or null unless it places the group. */
+    default @Nullable List<String> suggested() {
+        return null;
+    }
+
     /** A leader has made its group quiescent. */
     default void dozes() {}
 

@@ -137,6 +137,9 @@ public final class FaultProfile {
                 faults.add(fault);
             }
         }
+        if (allowed.contains(Fault.PLACED) && allowed.size() <= 2 * FEW) {
+            faults.add(Fault.PLACED);
+        }
     }
 
     /** Limits the sessions, but leaves room for one per node so that the group recovers after the faults end. */

@@ -55,8 +55,11 @@ final class SimReplica extends SimActor implements GroupDriver.Host {
         this.tombstone = journal.group() == null ? journal.metadata().erased() : null;
         SimNode.Startup startup = node.startup();
         UUID fresh = journal.incarnation() == null ? random.uuid() : UNUSED;
+        boolean joins =
+                node.environment().suggested() != null && !startup.founders().contains(node.name());
+        List<String> founders = joins ? List.of(node.name()) : startup.founders();
         this.founding = new Founding(
-                node.name(), startup.founders(), startup.mayFound(), journal.incarnation(), fresh, random.uuid());
+                node.name(), founders, startup.mayFound() && !joins, journal.incarnation(), fresh, random.uuid());
         GroupDriver.Settings settings = new GroupDriver.Settings(
                 node.group().name(),
                 node.group().electionTimeout().toNanos(),
@@ -193,6 +196,11 @@ final class SimReplica extends SimActor implements GroupDriver.Host {
     @Override
     public Collection<String> nodes() {
         return node.environment().contacts();
+    }
+
+    @Override
+    public @Nullable Collection<String> suggested() {
+        return node.environment().suggested();
     }
 
     /** Simulated nodes have no addresses. */

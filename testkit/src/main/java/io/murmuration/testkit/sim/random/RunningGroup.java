@@ -12,6 +12,7 @@ import io.murmuration.testkit.sim.check.LeadershipChecker;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.Environment;
+import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.NodeLimits;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimHost;
@@ -210,6 +211,16 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     @Override
     public List<String> contacts() {
         return group.names();
+    }
+
+    /** Another node in each second, whether it is a member or not. */
+    @Override
+    public @Nullable List<String> suggested() {
+        return simulation.profile().has(Fault.PLACED)
+                ? List.of(group.names()
+                        .get(Math.floorMod(
+                                now() / FaultProfile.SECOND, group.names().size())))
+                : null;
     }
 
     @Override

@@ -1,0 +1,31 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in groups whose replicas an application moves between nodes. */
+final class PlacementMutants {
+    private static final String PLACED = "io.murmuration.core.founding.PlacedFoundingTest#";
+
+    private PlacementMutants() {}
+
+    static List<Mutant> moving() {
+        return List.of(
+                Mutant.of("client added as a learner", "thesis 4.2.1", "a move waits for a replica that does not exist")
+                        .patch(
+                                "core/founding/Founding.java",
+                                "(rpc instanceof AreYouEmpty && !isClient(from))",
+                                "rpc instanceof AreYouEmpty")
+                        .caughtByUnitTest(PLACED + "neverTakesAClientForItsNodesReplica"),
+                Mutant.of("removed replica asks only former peers", "thesis 4.2.3", "its data is never erased")
+                        .patch("core/founding/PeerMonitor.java", "nodes.addAll(rotation.next(contacts));", "")
+                        .caughtByUnitTest("io.murmuration.core.founding.PeerMonitorTest"
+                                + "#aPlacedReplicaWithoutALeaderAsksEveryNodeInTurnAndNewContactsAtOnce"),
+                Mutant.of("old configuration replaces a client's members", "§8", "a move stalls the client's requests")
+                        .patch(
+                                "core/client/ContactLookup.java",
+                                "if (!voter && !lookup.members().isEmpty()) {",
+                                "if (now < 0) {")
+                        .caughtByUnitTest("io.murmuration.core.client.ContactLookupTest"
+                                + "#takesOnlyHintsFromAReplicaThatIsNotAVoter"));
+    }
+}
