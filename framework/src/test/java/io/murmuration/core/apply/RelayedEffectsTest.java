@@ -16,10 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class RelayedEffectsTest implements LeaderPort {
+final class RelayedEffectsTest implements LeaderPort {
     private static final long MS = 1_000_000;
     private static final int CONCURRENCY = 4;
     private static final int BACKLOG = 100;
@@ -32,7 +31,7 @@ class RelayedEffectsTest implements LeaderPort {
     private final Scripted group = new Scripted(builder -> builder.limitingEffects(BACKLOG, 1 << 20)
             .relaying(Carrier.class, List.of())
             .on(carrier(), (state, carrier, meta) -> Applied.of(state).emit("k", new Scripted.Mail("answer"))));
-    private LeaderTasks tasks;
+    private final LeaderTasks tasks;
     private DryRunCopy copy;
     private DryRun.Result result;
 
@@ -41,8 +40,7 @@ class RelayedEffectsTest implements LeaderPort {
         return (Class<Carrier<?>>) (Class<?>) Carrier.class;
     }
 
-    @BeforeEach
-    void lead() {
+    RelayedEffectsTest() {
         tasks = new LeaderTasks(
                 group.machine, new DeliveryLimits(5_000 * MS, 100 * MS, 30_000 * MS, CONCURRENCY, 2_000), this);
         tasks.leads(1);
