@@ -66,7 +66,7 @@ final class Corrections {
                         surplus && shard.liveVoters() == shard.voters.size());
             case TOO_MANY_VOTERS -> start(shard, MoveKind.REPLICA, mostCrowded(shard), null);
             case CROWDED_ZONE -> {
-                if (layout.unreachableNode == null) {
+                if (layout.isStable()) {
                     spread(shard);
                 }
             }

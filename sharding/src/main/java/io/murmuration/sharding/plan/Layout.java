@@ -26,6 +26,9 @@ final class Layout {
     @Nullable
     String unreachableNode;
 
+    /** Whether some shard's voters are unknown. Counts are then too low, and nodes may be missing. */
+    boolean incomplete;
+
     int replicaMoves;
     int leaderMoves;
 
@@ -84,6 +87,7 @@ final class Layout {
             }
         }
         shard.problem = Problem.of(shard, this);
+        incomplete |= shard.problem == Problem.UNKNOWN_VOTERS;
         shards.add(shard);
         Step step = info.inProgress();
         if (step != null) {
@@ -111,6 +115,11 @@ final class Layout {
             met += earlier < zone.fewest ? 1 : 0;
         }
         return met == required;
+    }
+
+    /** Whether replicas may move only to be spread or balanced. */
+    boolean isStable() {
+        return unreachableNode == null && !incomplete;
     }
 
     boolean mayMoveReplica() {

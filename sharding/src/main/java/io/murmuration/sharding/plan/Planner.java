@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>restores the replication factor, and empties draining nodes;
  *   <li>spreads each shard over the zones, so that no zone has two more of its replicas than another with a free node;
- *   <li>makes replica counts as even as that allows, unless a node is unreachable;
+ *   <li>makes replica counts as even as that allows, unless a node is unreachable or a shard's voters are unknown;
  *   <li>makes leader counts as even as the voters allow.
  * </ol>
  */
@@ -105,7 +105,7 @@ public final class Planner {
         shards.forEach(layout::add);
         boolean corrected = Corrections.plan(layout);
         Balancer replicas = new ReplicaBalancer(layout);
-        if (corrected && layout.unreachableNode == null) {
+        if (corrected && layout.isStable()) {
             replicas.plan();
         }
         Balancer leaders = LeaderBalancer.of(layout);

@@ -80,6 +80,15 @@ class PlannerTest {
     }
 
     @Test
+    void balancesNoReplicasUntilAllShardsAreReported() {
+        List<ShardInfo> shards = new ArrayList<>(shards("a", "a", "b", "b"));
+        for (int unreported : List.of(2, 3)) {
+            shards.set(unreported, new ShardInfo(unreported, List.of(), null, Set.of(), Set.of(), null, false));
+        }
+        assertThat(Planner.plan(1, nodes("a b"), shards, AMPLE).steps()).isEmpty();
+    }
+
+    @Test
     void treatsAnUnlistedVoterAsUnreachable() {
         Plan plan = Planner.plan(3, nodes("a b d"), shards("a b c"), AMPLE);
         assertThat(plan.steps()).isEmpty();
