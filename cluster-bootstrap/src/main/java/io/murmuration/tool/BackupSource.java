@@ -26,11 +26,10 @@ import java.util.UUID;
  */
 record BackupSource(Path file, BackupInfo info, SnapshotHead head, long snapshotBytes) {
     /** Reads the whole file. */
-    static BackupSource check(Path file, Output output) throws IOException {
+    static BackupSource check(Path file) throws IOException {
         if (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
             throw new IOException(file + " is not a regular file. A backup is read twice, so save it to a file first.");
         }
-        output.progress("Checking " + file + " ...");
         Beginning snapshot = new Beginning();
         BackupInfo info = BackupFormat.read(file, snapshot);
         try {
@@ -41,8 +40,12 @@ record BackupSource(Path file, BackupInfo info, SnapshotHead head, long snapshot
         }
     }
 
-    /** The start of the new group, which is equal on all nodes that restore this file with the same options. */
-    RestorePoint restorePoint(List<String> members, AdvanceOption advance) {
+    /**
+     * The start of the new group, which is equal on all nodes that restore this file with the same options.
+     *
+     * @param layout what else the members must agree on; empty for a group that is not part of a sharded service
+     */
+    RestorePoint restorePoint(List<String> members, AdvanceOption advance, String layout) {
         EntryId last = advance.after(head.last().index(), head.last().term());
         String facts = String.join(
                 " ",
@@ -51,8 +54,8 @@ record BackupSource(Path file, BackupInfo info, SnapshotHead head, long snapshot
                 last.toString(),
                 Long.toString(info.taken().toEpochMilli()),
                 String.join(",", members.stream().sorted().toList()));
-        long origin =
-                UUID.nameUUIDFromBytes(facts.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+        long origin = UUID.nameUUIDFromBytes((facts + layout).getBytes(StandardCharsets.UTF_8))
+                .getMostSignificantBits();
         return new RestorePoint(
                 origin, last, members, head.members().featureLevel(), Predecessors.restoredFrom(head.group()));
     }

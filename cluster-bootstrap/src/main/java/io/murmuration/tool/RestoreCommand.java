@@ -7,11 +7,12 @@ import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.SuccessorRecords;
 import io.murmuration.persistence.OfflineStorage;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -30,8 +31,12 @@ import picocli.CommandLine.Parameters;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class RestoreCommand implements Callable<Integer> {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+    private static final Pattern SHARDED = Pattern.compile(".+-([0-9]+-of-[0-9]+|placement)");
 
-    @Parameters(paramLabel = "FILE", arity = "1..*", description = "The backups, one for each group.")
+    @Parameters(
+            paramLabel = "BACKUP",
+            arity = "1..*",
+            description = "The backups: a file for each group, and a directory for each sharded service.")
     private List<Path> files;
 
     @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "A missing or empty directory.")
@@ -48,8 +53,15 @@ final class RestoreCommand implements Callable<Integer> {
             names = "--members",
             required = true,
             paramLabel = "LIST",
-            description = "The names of the new cluster's voters, separated by commas.")
+            description = "The names of the new cluster's voters, separated by commas. Shards are spread over them.")
     private String memberList;
+
+    @Option(
+            names = "--zones",
+            split = ",",
+            paramLabel = "NODE=ZONE",
+            description = "The members' zones, over which the replicas of each shard are spread.")
+    private Map<String, String> zones = new TreeMap<>();
 
     @Mixin
     private AdvanceOption advance;
@@ -57,39 +69,69 @@ final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
+    /** All groups in the backups by name, including those that are restored on other nodes only. */
+    private final Map<String, Restored> groups = new TreeMap<>();
+
+    private final List<ServiceRestore> services = new ArrayList<>();
+
+    private record Restored(BackupSource backup, RestorePoint point, boolean alone) {}
+
     @Override
     public Integer call() {
         List<String> members = members();
-        Map<String, BackupSource> backups = new TreeMap<>();
-        Map<String, RestorePoint> points = new TreeMap<>();
         try {
             OfflineStorage.requireEmpty(folder);
             for (Path file : files) {
-                BackupSource backup = BackupSource.check(file, output);
-                BackupSource other = backups.put(backup.info().group(), backup);
-                if (other != null) {
-                    throw CommandException.unusable(other.file() + " and " + file + " are both backups of group "
-                            + backup.info().group() + ". Pass only one of them.");
-                }
-                points.put(backup.info().group(), backup.restorePoint(members, advance));
+                check(file, members);
             }
         } catch (IOException e) {
             throw CommandException.unusable(e.getMessage() + " Nothing was changed.");
         }
+        if (services.isEmpty() && !zones.isEmpty()) {
+            throw CommandException.unusable("--zones applies only to the backup of a sharded service. Remove it.");
+        }
         try (OfflineStorage storage = OfflineStorage.create(folder, node)) {
-            for (BackupSource backup : backups.values()) {
-                write(
-                        storage,
-                        backup,
-                        Objects.requireNonNull(points.get(backup.info().group())));
+            for (Restored group : local()) {
+                write(storage, group.backup(), group.point());
             }
             storage.complete();
         } catch (IOException e) {
             throw CommandException.unusable("The restore into " + folder + " has failed (" + e
                     + "). Check the directory's permissions and free space, and run the command again.");
         }
-        report(backups, points, members);
+        report(members);
         return ExitCodes.FINE;
+    }
+
+    private void check(Path file, List<String> members) throws IOException {
+        if (Files.isDirectory(file)) {
+            ServiceRestore service = ServiceRestore.check(file, members, zones, output);
+            String layout = service.layout();
+            for (int i = 0; i < service.backups().size(); i++) {
+                add(service.backups().get(i), service.voters().get(i), layout);
+            }
+            services.add(service);
+        } else if (file.endsWith(BackupManifest.FILE)) {
+            throw new IOException(file + " is only a part of a backup. Name its directory.");
+        } else {
+            output.progress("Checking " + file + " ...");
+            add(BackupSource.check(file), members, "");
+        }
+    }
+
+    private void add(BackupSource backup, List<String> voters, String layout) {
+        Restored restored = new Restored(backup, backup.restorePoint(voters, advance, layout), layout.isEmpty());
+        Restored other = groups.put(backup.info().group(), restored);
+        if (other != null) {
+            throw CommandException.unusable(other.backup().file() + " and " + backup.file()
+                    + " are both backups of group " + backup.info().group() + ". Pass only one of them.");
+        }
+    }
+
+    private List<Restored> local() {
+        return groups.values().stream()
+                .filter(group -> group.point().nodes().contains(node))
+                .toList();
     }
 
     private List<String> members() {
@@ -109,6 +151,11 @@ final class RestoreCommand implements Callable<Integer> {
             throw CommandException.unusable("--members " + memberList + " does not list --node " + node
                     + ". A node that is added later needs no restore: it starts with an empty directory.");
         }
+        for (String name : zones.keySet()) {
+            if (!members.contains(name)) {
+                throw CommandException.unusable("--zones names " + name + ", which --members does not list.");
+            }
+        }
         return members;
     }
 
@@ -123,28 +170,67 @@ final class RestoreCommand implements Callable<Integer> {
         writer.append(SuccessorRecords.restored(point, writer.self()));
     }
 
-    private void report(Map<String, BackupSource> backups, Map<String, RestorePoint> points, List<String> members) {
+    private void report(List<String> members) {
         ObjectNode result = Output.object()
                 .put("dataDir", folder.toAbsolutePath().normalize().toString())
                 .put("node", node);
         members.forEach(result.putArray("members")::add);
-        ArrayNode groups = result.putArray("groups");
-        backups.forEach((group, backup) -> {
-            BackupInfo info = backup.info();
-            long start = Objects.requireNonNull(points.get(group)).last().index();
+        ArrayNode written = result.putArray("groups");
+        local().forEach(group -> report(group, written.addObject()));
+        ArrayNode spread = result.putArray("services");
+        services.forEach(service -> report(service, spread.addObject()));
+        output.line(
+                "Start %s on %s. %s gets a new id and serves once %s restored and started.",
+                node,
+                folder,
+                services.isEmpty() ? "The group" : "Each group",
+                !services.isEmpty()
+                        ? "its members are all"
+                        : members.size() == 1 ? "it is" : String.join(", ", members) + " are all");
+        ArrayNode warnings = result.putArray("warnings");
+        groups.forEach((name, group) -> {
+            if (group.alone() && SHARDED.matcher(name).matches()) {
+                String warning = "Group " + name + " is named like a part of a sharded service. Restoring such a group"
+                        + " from its own file can lose or repeat commands between shards. Restore the directory that"
+                        + " murmuration backup --service writes instead.";
+                warnings.add(warning);
+                output.progress("Warning: " + warning);
+            }
+        });
+        output.document(result);
+    }
+
+    private void report(Restored group, ObjectNode json) {
+        BackupInfo info = group.backup().info();
+        long start = group.point().last().index();
+        if (group.alone()) {
             output.line(
                     "Restored group %s as of index %,d, taken %s from %s. Its log continues after index %,d.",
-                    group, info.index(), info.taken(), info.groupId(), start);
-            groups.addObject()
-                    .put("group", group)
-                    .put("predecessor", info.groupId())
-                    .put("index", info.index())
-                    .put("taken", info.taken().toString())
-                    .put("startIndex", start);
-        });
+                    info.group(), info.index(), info.taken(), info.groupId(), start);
+        }
+        json.put("group", info.group())
+                .put("predecessor", info.groupId())
+                .put("index", info.index())
+                .put("taken", info.taken().toString())
+                .put("startIndex", start);
+        group.point().nodes().forEach(json.putArray("members")::add);
+    }
+
+    private void report(ServiceRestore service, ObjectNode json) {
+        BackupManifest manifest = service.manifest();
+        long replicas = service.voters().subList(0, manifest.shards()).stream()
+                .filter(voters -> voters.contains(node))
+                .count();
+        List<String> placementVoters =
+                service.voters().get(manifest.shards()).stream().sorted().toList();
         output.line(
-                "Start %s on %s. The group gets a new id and serves once %s restored and started.",
-                node, folder, members.size() == 1 ? "it is" : String.join(", ", members) + " are all");
-        output.document(result);
+                "Restored %,d of the %,d shards of service %s, taken %s. Its placement group is on %s.",
+                replicas, manifest.shards(), manifest.service(), manifest.taken(), String.join(", ", placementVoters));
+        output.line("The layout is %s. Start the nodes only if it is the same on all of them.", service.layout());
+        json.put("service", manifest.service())
+                .put("shards", manifest.shards())
+                .put("replicas", replicas)
+                .put("layout", service.layout());
+        placementVoters.forEach(json.putArray("placementVoters")::add);
     }
 }

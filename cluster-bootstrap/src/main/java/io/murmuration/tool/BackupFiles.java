@@ -1,0 +1,70 @@
+package io.murmuration.tool;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.Backup;
+import io.murmuration.BackupInfo;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.function.LongConsumer;
+
+/** Downloads backup files, and makes them durable. */
+final class BackupFiles {
+    private BackupFiles() {}
+
+    /**
+     * Downloads a backup into an empty file, verifies it and fsyncs it.
+     *
+     * @param taken the node's response to the request for the backup
+     * @throws IOException if the local disk is at fault
+     */
+    static BackupInfo download(
+            RemoteCommand.Target source, ObjectNode taken, Path file, Duration timeout, LongConsumer progress)
+            throws IOException {
+        long bytes = taken.path("bytes").asLong();
+        try {
+            source.node()
+                    .download("backups/" + RemoteCommand.id(source.node(), taken, "backup"), file, timeout, progress);
+        } catch (CommandException failure) {
+            if (Files.getFileStore(file).getUsableSpace() < bytes - Files.size(file)) {
+                throw new IOException("it has " + bytes + " bytes, and the disk is too full", failure);
+            }
+            throw failure;
+        }
+        BackupInfo info;
+        try {
+            info = Backup.check(file);
+            if (!info.group().equals(source.group())
+                    || info.index() != taken.path("index").asLong()) {
+                throw new IOException("It is not the backup that was requested.");
+            }
+        } catch (IOException corrupt) {
+            throw new CommandException(
+                    ExitCodes.PROBLEM, "corrupt", "The download is not a valid backup. " + corrupt.getMessage());
+        }
+        force(file);
+        return info;
+    }
+
+    static void force(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+    }
+
+    /** Windows cannot open a directory. */
+    static void forceDirectory(Path directory) throws IOException {
+        if (isPosix(directory)) {
+            try (FileChannel channel = FileChannel.open(directory)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+}

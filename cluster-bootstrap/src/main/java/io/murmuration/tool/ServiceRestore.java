@@ -1,0 +1,70 @@
+package io.murmuration.tool;
+
+import io.murmuration.BackupInfo;
+import io.murmuration.sharding.plan.NodeInfo;
+import io.murmuration.sharding.plan.Planner;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * A sharded service's backup whose files match its manifest, and the members on which each of its groups is restored.
+ *
+ * @param backups the files, in the order of the manifest
+ * @param voters the initial members of each of them
+ */
+record ServiceRestore(BackupManifest manifest, List<BackupSource> backups, List<List<String>> voters) {
+    private static final int PLACEMENT_VOTERS = 3;
+
+    /** Reads all files, including those of other nodes, so that a bad backup is refused on every node alike. */
+    static ServiceRestore check(Path directory, List<String> members, Map<String, String> zones, Output output)
+            throws IOException {
+        BackupManifest manifest = BackupManifest.read(directory);
+        int factor = manifest.replicationFactor();
+        if (members.size() < factor) {
+            throw new IOException("The service " + manifest.service() + " has the replication factor " + factor
+                    + ", but --members lists " + members.size() + ". List at least " + factor + " nodes.");
+        }
+        output.progress(String.format(
+                Locale.ROOT, "Checking %,d files in %s ...", manifest.groups().size(), directory));
+        List<BackupSource> backups = new ArrayList<>();
+        for (BackupInfo listed : manifest.groups()) {
+            BackupSource backup = BackupSource.check(BackupManifest.file(directory, manifest.id(), listed.group()));
+            if (!backup.info().equals(listed)) {
+                throw new IOException(backup.file() + " does not belong here: it holds " + describe(backup.info())
+                        + ", but the manifest lists " + describe(listed) + ". Copy the whole directory again.");
+            }
+            backups.add(backup);
+        }
+        List<NodeInfo> nodes = members.stream()
+                .map(name -> new NodeInfo(name, zones.getOrDefault(name, ""), NodeInfo.Availability.UP, false))
+                .toList();
+        List<List<String>> voters = new ArrayList<>(Planner.initial(manifest.shards(), factor, nodes));
+        voters.addAll(Planner.initial(1, Math.max(PLACEMENT_VOTERS, factor), nodes));
+        return new ServiceRestore(manifest, backups, voters);
+    }
+
+    private static String describe(BackupInfo info) {
+        return String.format(
+                Locale.ROOT,
+                "group %s (%s) at index %,d, taken %s, %,d bytes",
+                info.group(),
+                info.groupId(),
+                info.index(),
+                info.taken(),
+                info.bytes());
+    }
+
+    /**
+     * A digest of the backup and of all groups' members. Nodes on which it differs do not bootstrap a group together.
+     */
+    String layout() {
+        byte[] facts = (manifest.id() + " " + voters).getBytes(StandardCharsets.UTF_8);
+        return UUID.nameUUIDFromBytes(facts).toString().substring(0, 8);
+    }
+}
