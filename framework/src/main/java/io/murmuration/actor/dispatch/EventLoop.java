@@ -157,7 +157,7 @@ public final class EventLoop implements Executor {
      * Queues a step of Pekko's remoting. These steps run between turns: the messages of one turn share a socket write,
      * and neither a backlog of tasks nor a flood of messages can hold up the other.
      */
-    void executeRemoting(Runnable task) {
+    public void executeRemoting(Runnable task) {
         remoting.add(task);
         wake();
     }

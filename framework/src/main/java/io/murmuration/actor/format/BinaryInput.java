@@ -154,6 +154,18 @@ public final class BinaryInput {
         return value;
     }
 
+    /** Skips what {@link BinaryOutput#framed} wrote, and returns a view of it. Not for blocks. */
+    ByteBuffer framed() {
+        int length = octet() << 24 | octet() << 16 | octet() << 8 | octet();
+        if (length < 0 || length > buffer.remaining()) {
+            throw new MalformedException("The input declares " + Integer.toUnsignedString(length) + " bytes, but only "
+                    + buffer.remaining() + " bytes are left" + at());
+        }
+        ByteBuffer view = buffer.slice(buffer.position(), length);
+        skip(length);
+        return view;
+    }
+
     /** Reads the length of a list. */
     int elements() {
         return (int) count("elements", ARRAY_BYTES_MAX);

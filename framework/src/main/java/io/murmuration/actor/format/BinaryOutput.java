@@ -167,6 +167,21 @@ public final class BinaryOutput {
         }
     }
 
+    /** Writes a value after its length in four bytes, so that a reader can skip it. Not for blocks. */
+    <T> void framed(T value, Format.Writer<T> writer) {
+        if (buffer == null) {
+            BinaryOutput size = counting();
+            writer.write(size, value);
+            counted += Integer.BYTES + size.counted;
+            return;
+        }
+        int start = buffer.putInt(0).position();
+        writer.write(into(buffer), value);
+        int length = buffer.position() - start;
+        buffer.putInt(
+                start - Integer.BYTES, buffer.order() == ByteOrder.BIG_ENDIAN ? length : Integer.reverseBytes(length));
+    }
+
     <T> void list(List<T> values, Format.Writer<T> writer) {
         number(values.size());
         for (T value : values) {

@@ -21,6 +21,7 @@ final class NodeFormats {
                         Beats.class,
                         (out, message) -> out.list(message.beats(), NodeFormats::write),
                         in -> new Beats(in.list(NodeFormats::beat))),
+                BundleFormat.FORMAT,
                 Format.first("na", Awake.class, (out, awake) -> {}, in -> new Awake()),
                 Format.first("nl", Left.class, (out, left) -> out.text(left.name()), in -> new Left(in.text())),
                 Format.first(

@@ -47,9 +47,7 @@ public class WireSerializer extends SerializerWithStringManifest implements Byte
     @Override
     public byte[] toBinary(Object message) {
         Wire wire = wire(message);
-        BinaryOutput size = BinaryOutput.counting();
-        write(wire, size);
-        byte[] bytes = new byte[size.counted()];
+        byte[] bytes = new byte[size(wire)];
         write(wire, BinaryOutput.into(ByteBuffer.wrap(bytes)));
         return bytes;
     }
@@ -78,6 +76,13 @@ public class WireSerializer extends SerializerWithStringManifest implements Byte
         } catch (RuntimeException e) {
             throw FORMATS.unreadable(manifest, e);
         }
+    }
+
+    /** The number of bytes that {@link #write} writes. */
+    public static int size(Wire wire) {
+        BinaryOutput size = BinaryOutput.counting();
+        write(wire, size);
+        return size.counted();
     }
 
     /** Writes everything except the manifest. */

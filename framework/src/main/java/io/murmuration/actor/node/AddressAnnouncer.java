@@ -2,6 +2,7 @@ package io.murmuration.actor.node;
 
 import com.typesafe.config.Config;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.transport.Bundler;
 import io.murmuration.actor.transport.Links;
 import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.Peer;
@@ -36,7 +37,8 @@ final class AddressAnnouncer {
         // Port 0 means that no link is requested.
         NodeRpc.LinkAt place = new NodeRpc.LinkAt(
                 own.getHost().orElse("") + ":" + own.getPort().orElse(0), 0);
-        this.announcement = new Wire(null, new Peer(config.getString("murmuration.node"), token), place);
+        this.announcement =
+                new Wire(Bundler.READS_BUNDLES, new Peer(config.getString("murmuration.node"), token), place);
     }
 
     /** Call before sending a message to a node through Artery. */

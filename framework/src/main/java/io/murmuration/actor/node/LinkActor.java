@@ -3,6 +3,7 @@ package io.murmuration.actor.node;
 import com.typesafe.config.Config;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.EventLoop;
+import io.murmuration.actor.transport.Bundler;
 import io.murmuration.actor.transport.HostPort;
 import io.murmuration.actor.transport.LinkPort;
 import io.murmuration.actor.transport.Links;
@@ -208,7 +209,7 @@ final class LinkActor {
 
     private Behavior<Object> tell(String other) {
         if (!other.equals(address)) {
-            remoteActor.apply(other).tell(new Wire(null, self, announcement));
+            remoteActor.apply(other).tell(new Wire(Bundler.READS_BUNDLES, self, announcement));
         }
         return Behaviors.same();
     }
@@ -218,6 +219,7 @@ final class LinkActor {
             return Behaviors.same();
         }
         onAddress.accept(wire.from().node(), at.address());
+        links.announced(at.address(), wire);
         fallbacks.announced(wire.from().node(), at, System.nanoTime());
         if (port == null || at.port() == 0) {
             return Behaviors.same();

@@ -6,6 +6,7 @@ import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.ActorNames;
 import io.murmuration.actor.group.TombstoneActor;
+import io.murmuration.actor.transport.Bundler;
 import io.murmuration.actor.transport.GroupEndpoints;
 import io.murmuration.actor.transport.HostPort;
 import io.murmuration.actor.transport.Link;
@@ -15,6 +16,7 @@ import io.murmuration.actor.transport.RemoteSender;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -44,6 +46,7 @@ public final class NodeDirectory {
 
     private final ActorSystem<?> system;
     private final Links links;
+    private final Peer self;
     private final AddressAnnouncer announcer;
     private final DiscoveredNodes discovery;
     private final ActorRefResolver resolver;
@@ -57,6 +60,7 @@ public final class NodeDirectory {
     NodeDirectory(ActorSystem<?> system, Links links) {
         this.system = system;
         this.links = links;
+        this.self = new Peer(system.settings().config().getString("murmuration.node"), links.token);
         this.announcer = new AddressAnnouncer(system.classicSystem(), links.token);
         this.resolver = ActorRefResolver.get(system);
         this.configured = read(system.settings().config().getConfig("murmuration.addresses"));
@@ -309,16 +313,18 @@ public final class NodeDirectory {
 
     /**
      * Returns a sender that prefers the link and falls back to Artery. Bootstrap messages are rare, and snapshots are
-     * large and must not delay short messages, so both always use Artery.
+     * large and must not delay short messages, so both always use Artery. There they travel alone, as do batches of
+     * heartbeats.
      */
     private RemoteSender preferLink(String address, String path, ActorRef<Wire> artery) {
         Links.Other other = links.other(address);
+        boolean frequent = path.contains("/") && !path.endsWith("/" + GroupEndpoints.SNAPSHOTS);
+        RemoteSender sender = frequent ? bundled(other, path, artery::tell) : artery::tell;
         RemoteSender announced = wire -> {
             announcer.to(other);
-            artery.tell(wire);
+            sender.tell(wire);
         };
-        if (path.endsWith("/" + GroupEndpoints.SNAPSHOTS)
-                || !(path.contains("/") || path.equals(ActorNames.HEARTBEATS))) {
+        if (!frequent && !path.equals(ActorNames.HEARTBEATS)) {
             return announced;
         }
         byte[] bytes = Link.path(path);
@@ -327,6 +333,12 @@ public final class NodeDirectory {
                 announced.tell(wire);
             }
         };
+    }
+
+    private RemoteSender bundled(Links.Other other, String path, RemoteSender alone) {
+        Bundler bundler =
+                other.bundler(() -> new Bundler(self, resolve(other.address(), Bundler.PATH)::tell, System::nanoTime));
+        return wire -> bundler.send(path, wire, alone);
     }
 
     private ActorRef<Wire> resolve(String address, String path) {

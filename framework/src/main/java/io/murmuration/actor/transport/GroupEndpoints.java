@@ -1,6 +1,7 @@
 package io.murmuration.actor.transport;
 
 import io.murmuration.actor.Wire;
+import io.murmuration.core.model.NodeRpc;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * for the GroupActor, and a child path for each other actor. Every path is a {@link ForwardingRef} that looks up its
  * actor for each message, so a reference that Artery has cached still works after the group restarts.
  *
- * <p>Holds entries only for running groups.
+ * <p>One more path receives the bundles of other nodes' {@link Bundler}s. Holds entries only for running groups.
  */
 public final class GroupEndpoints {
     /** The names of the child paths, which are part of the protocol. */
@@ -37,24 +38,46 @@ public final class GroupEndpoints {
     /** Creates the endpoints below an actor. Only that actor may call {@link #add} and {@link #remove}. */
     public GroupEndpoints(ActorContext<?> parent) {
         this.parent = (ActorCell) Adapter.toClassic(parent);
+        addBundles();
+    }
+
+    /** The uid is only in the name by which the reference is found, so Artery picks the groups' inbound lane for it. */
+    private void addBundles() {
+        String[] names = Bundler.PATH.split("/", -1);
+        ForwardingRef above = forwardingRef(parent.self(), names[0], names[0]);
+        above.addChild(names[1], new ForwardingRef(above, above.path().child("all"), this::unpack));
+        register(names[0], above);
     }
 
     /** Creates the paths of a group. They drop messages until {@link #leadsTo} names a receiver. */
     public void add(String group) {
         ForwardingRef forwarder = forwardingRef(parent.self(), group, group);
         CHILDREN.forEach(child -> forwarder.addChild(child, forwardingRef(forwarder, child, group + "/" + child)));
-        parent.reserveChild(group);
-        var unused = parent.initChild(forwarder);
+        register(group, forwarder);
         groups.put(group, forwarder);
     }
 
+    private void register(String name, ForwardingRef child) {
+        parent.reserveChild(name);
+        var unused = parent.initChild(child);
+    }
+
     private ForwardingRef forwardingRef(InternalActorRef above, String name, String path) {
-        return new ForwardingRef(above, above.path().child(name), wire -> {
-            ActorRef<? super Wire> receiver = receivers.get(path);
-            if (receiver != null) {
-                receiver.tell(wire);
-            }
-        });
+        return new ForwardingRef(above, above.path().child(name), wire -> deliver(path, wire));
+    }
+
+    /** Runs on Artery's thread, so that the parts keep their place among the messages that were sent alone. */
+    private void unpack(Wire wire) {
+        if (wire.body() instanceof NodeRpc.Bundle bundle) {
+            bundle.parts().forEach(part -> deliver(part.path(), new Wire(part.group(), part.from(), part.body())));
+        }
+    }
+
+    private void deliver(String path, Wire wire) {
+        ActorRef<? super Wire> receiver = receivers.get(path);
+        if (receiver != null) {
+            receiver.tell(wire);
+        }
     }
 
     /** Removes the paths of a group, if it has any. The name is free before the parent handles its next message. */

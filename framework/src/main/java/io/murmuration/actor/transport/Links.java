@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ public final class Links {
         private final String address;
         private final AtomicLong asked = new AtomicLong(System.nanoTime() - ASK_EACH_NANOS);
         private volatile @Nullable Link link;
+        private volatile @Nullable Bundler bundler;
 
         private Other(String address) {
             this.address = address;
@@ -60,6 +62,13 @@ public final class Links {
             return link;
         }
 
+        /** Returns the peer's only bundler, which the first call creates. */
+        public synchronized Bundler bundler(Supplier<Bundler> create) {
+            Bundler known = bundler == null ? create.get() : bundler;
+            bundler = known;
+            return known;
+        }
+
         public boolean linked() {
             return link != null;
         }
@@ -68,6 +77,15 @@ public final class Links {
     /** The peer with this Artery {@code host:port}. */
     public Other other(String address) {
         return others.computeIfAbsent(address, Other::new);
+    }
+
+    /** Passes the announcement of the process at this Artery {@code host:port} to its bundler, if it has one. */
+    public void announced(String address, Wire announcement) {
+        Other other = others.get(address);
+        Bundler bundler = other == null ? null : other.bundler;
+        if (bundler != null) {
+            bundler.announced(announcement);
+        }
     }
 
     /** The addresses of the peers that were sent a message through Artery since about this {@link System#nanoTime}. */

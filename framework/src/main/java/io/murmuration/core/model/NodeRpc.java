@@ -2,6 +2,7 @@ package io.murmuration.core.model;
 
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Messages between nodes that are not routed to a single group. */
 public sealed interface NodeRpc extends Rpc {
@@ -17,6 +18,29 @@ public sealed interface NodeRpc extends Rpc {
             beats = List.copyOf(beats);
         }
     }
+
+    /**
+     * Messages of any groups for one node, which travel in one frame. The transport packs and unpacks it, so no core
+     * sees one.
+     *
+     * @param parts in the order in which they were sent
+     */
+    record Bundle(List<Part> parts) implements NodeRpc {
+        /** Copies the list. */
+        public Bundle {
+            parts = List.copyOf(parts);
+        }
+    }
+
+    /**
+     * One message of a {@link Bundle}, with its envelope.
+     *
+     * @param path the receiving actor, such as {@code orders/log}
+     * @param group the group's id, or null if the sender does not know it
+     * @param from the sender
+     * @param body any message except a bundle
+     */
+    record Part(String path, @Nullable UUID group, Peer from, Rpc body) {}
 
     /** Signals that this node is alive. Sent every T/5 to each node with which it shares quiescent groups. */
     record Awake() implements NodeRpc {}

@@ -243,6 +243,11 @@ public final class WireSamples {
                                 LIFE,
                                 N2.incarnation(),
                                 new ElectionRpc.HeartbeatReply(4, 1, new EntryId(2, 1), 1, true, 7)))));
+        bodies.put(
+                "Bundle of two groups",
+                new NodeRpc.Bundle(List.of(
+                        new NodeRpc.Part("bank/log", GROUP, N1, new LogRpc.ConfirmLevel(3, 2, true)),
+                        new NodeRpc.Part("counter/election", null, N2, new ElectionRpc.Heartbeat(3, LARGE)))));
         bodies.put("Awake", new NodeRpc.Awake());
         bodies.put("LinkAt", new NodeRpc.LinkAt("n1.example:25520", 40_123));
         bodies.put("Left", new NodeRpc.Left("knoten-ß"));
