@@ -108,6 +108,10 @@ public final class AdminRoutes implements ManagementRouteProvider {
                         request,
                         () -> CompletableFuture.completedStage(node.services().list(node.name())));
             case "services/*" -> get(request, () -> placement(subject));
+            case "services/*/pause" ->
+                start(request, body -> DeliveryPauses.pause(node.services().named(subject), body));
+            case "services/*/resume" ->
+                start(request, body -> DeliveryPauses.resume(node.services().named(subject), body));
             case "operations/*" -> only(HttpMethods.GET, request, () -> operations.await(subject, waitOf(request)));
             case "backups/*" -> post(request, body -> CompletableFuture.completedStage(backups.download(subject)));
             case "drain" -> start(request, this::drain);

@@ -84,13 +84,14 @@ final class RequestBody {
     }
 
     Duration timeout() {
-        JsonNode value = fields.path(TIMEOUT);
-        if (value.isMissingNode()) {
-            return Membership.PATIENCE;
-        }
+        return fields.has(TIMEOUT) ? duration(TIMEOUT) : Membership.PATIENCE;
+    }
+
+    Duration duration(String field) {
+        JsonNode value = fields.path(field);
         long millis = value.isIntegralNumber() && value.canConvertToLong() ? value.longValue() : 0;
         if (millis < 1 || millis > TIMEOUT_MILLIS_MAX) {
-            throw wrong(TIMEOUT, "an integer from 1 to " + TIMEOUT_MILLIS_MAX);
+            throw wrong(field, "an integer from 1 to " + TIMEOUT_MILLIS_MAX);
         }
         return Duration.ofMillis(millis);
     }
