@@ -13,7 +13,7 @@ public record NodeInfo(String name, String zone, Availability availability, bool
     public enum Availability {
         /** It takes its share. */
         UP,
-        /** It does not answer, but keeps its replicas. A node that is draining and does not answer has this state. */
+        /** It does not answer, but keeps its replicas. */
         UNREACHABLE,
         /** It does not answer, and its replicas are replaced. */
         DEAD,
