@@ -28,12 +28,20 @@
       <artifactId>murmuration-persistence</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-sharding</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jsr310</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

@@ -1,5 +1,9 @@
 package io.murmuration.examples.bank.ledger;
 
+import static io.murmuration.examples.bank.ledger.Checks.requireAccount;
+import static io.murmuration.examples.bank.ledger.Checks.requirePayment;
+import static io.murmuration.examples.bank.ledger.Checks.requireTransfer;
+
 import io.murmuration.machine.Command;
 import java.util.regex.Pattern;
 
@@ -65,13 +69,7 @@ public sealed interface BankCommand {
             implements BankCommand, Command<TransferReceipt> {
         /** Checks each component. */
         public Transfer {
-            requireAccount(from);
-            requireAccount(to);
-            requirePayment(cents, paymentId);
-            if (from.equals(to)) {
-                throw new IllegalArgumentException(
-                        "A transfer goes to another account, not from " + from + " to itself.");
-            }
+            requireTransfer(from, to, cents, paymentId);
         }
     }
 
@@ -110,22 +108,6 @@ public sealed interface BankCommand {
      * @param balance in cents; never negative
      */
     record Balance(String account, long balance) {}
-
-    private static void requireAccount(String account) {
-        if (!ACCOUNT.matcher(account).matches()) {
-            throw new IllegalArgumentException("The account id \"" + account
-                    + "\" is invalid; use 1 to 64 letters, digits, hyphens and underscores.");
-        }
-    }
-
-    private static void requirePayment(long cents, String paymentId) {
-        if (cents <= 0) {
-            throw new IllegalArgumentException("The amount is " + cents + "; it must be positive.");
-        }
-        if (!isPaymentId(paymentId)) {
-            throw new IllegalArgumentException("The payment id must have 1 to 128 printable ASCII characters.");
-        }
-    }
 
     /**
      * Whether a string is a valid payment id.

@@ -97,28 +97,38 @@ public final class Ledger {
     }
 
     /** A payment of any kind: without {@code from} a deposit, without {@code to} a withdrawal. */
-    private record Payment(
+    record Payment(
             String id, @Nullable String from, @Nullable String to, long cents) {
         boolean is(Remembered earlier) {
             return new Payment(earlier.paymentId(), earlier.from(), earlier.to(), earlier.cents()).equals(this);
         }
+
+        Remembered decided(Meta meta, @Nullable Refusal refusal, long fromBalance, long toBalance) {
+            return new Remembered(
+                    id, from, to, cents, meta.index(), meta.elapsed().toMillis(), refusal, fromBalance, toBalance);
+        }
     }
 
     private <R> Applied<Ledger, R> once(Payment payment, Meta meta, Function<Remembered, R> receipt) {
-        Remembered earlier = payments.recall(payment.id(), meta.elapsed().toMillis());
-        if (earlier != null && !payment.is(earlier)) {
-            return Applied.rejected(this, Refusal.IDEMPOTENCY_CONFLICT.code());
-        }
-        if (earlier != null && earlier.refusal() != null) {
-            return Applied.rejected(this, earlier.refusal().again(earlier.index()));
-        }
+        Remembered earlier = recall(payment.id(), meta.elapsed().toMillis());
         if (earlier != null) {
-            return Applied.of(this, receipt.apply(earlier));
+            return repeat(this, payment, earlier, receipt);
         }
         Refusal refusal = refusal(payment);
         Remembered decided = decide(payment, refusal, meta);
         Ledger next = after(decided);
         return refusal == null ? Applied.of(next, receipt.apply(decided)) : Applied.rejected(next, refusal.code());
+    }
+
+    /** Answers a payment whose id was used before, without changing the state. */
+    static <S, R> Applied<S, R> repeat(S state, Payment payment, Remembered earlier, Function<Remembered, R> receipt) {
+        if (!payment.is(earlier)) {
+            return Applied.rejected(state, Refusal.IDEMPOTENCY_CONFLICT.code());
+        }
+        if (earlier.refusal() != null) {
+            return Applied.rejected(state, earlier.refusal().again(earlier.index()));
+        }
+        return Applied.of(state, receipt.apply(earlier));
     }
 
     private @Nullable Refusal refusal(Payment payment) {
@@ -138,33 +148,49 @@ public final class Ledger {
 
     private Remembered decide(Payment payment, @Nullable Refusal refusal, Meta meta) {
         boolean carriedOut = refusal == null;
-        return new Remembered(
-                payment.id(),
-                payment.from(),
-                payment.to(),
-                payment.cents(),
-                meta.index(),
-                meta.elapsed().toMillis(),
+        return payment.decided(
+                meta,
                 refusal,
                 carriedOut && payment.from() != null ? balance(payment.from()) - payment.cents() : 0,
                 carriedOut && payment.to() != null ? balance(payment.to()) + payment.cents() : 0);
     }
 
     private Ledger after(Remembered decided) {
-        TreePMap<String, Long> next = balances;
-        BigInteger sum = total;
+        Ledger next = remembering(decided);
         if (decided.refusal() == null && decided.from() != null) {
-            next = next.plus(decided.from(), decided.fromBalance());
-            sum = sum.subtract(BigInteger.valueOf(decided.cents()));
+            next = next.adding(decided.from(), -decided.cents());
         }
         if (decided.refusal() == null && decided.to() != null) {
-            next = next.plus(decided.to(), decided.toBalance());
-            sum = sum.add(BigInteger.valueOf(decided.cents()));
+            next = next.adding(decided.to(), decided.cents());
         }
-        return new Ledger(next, sum, payments.with(decided), decided.elapsedMillis());
+        return next;
     }
 
-    private long balance(String account) {
+    /** Changes a balance. The caller has checked that it stays in range. */
+    Ledger adding(String account, long cents) {
+        return new Ledger(
+                balances.plus(account, balance(account) + cents),
+                total.add(BigInteger.valueOf(cents)),
+                payments,
+                elapsedMillis);
+    }
+
+    Ledger remembering(Remembered decided) {
+        return new Ledger(balances, total, payments.with(decided), decided.elapsedMillis());
+    }
+
+    @Nullable
+    Remembered recall(String paymentId, long nowMillis) {
+        return payments.recall(paymentId, nowMillis);
+    }
+
+    /** The log index of the oldest remembered payment. */
+    long oldestIndex() {
+        Remembered oldest = payments.oldest();
+        return oldest == null ? 0 : oldest.index();
+    }
+
+    long balance(String account) {
         return balances.getOrDefault(account, 0L);
     }
 
