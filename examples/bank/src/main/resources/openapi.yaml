@@ -13,6 +13,9 @@ info:
     Errors are application/problem+json (RFC 9457). After "not-applied", the request had no effect. After "outcome-unknown",
     retry with the same Idempotency-Key. With the header "Prefer: status-in-body", errors have the HTTP status 200.
 
+    A sharded bank (--shards) spreads the accounts over several groups. Its transfers answer 202 and complete later, its
+    reads have no index and cannot be local, and a read of all accounts is not one snapshot.
+
     A browser may write only from the bank's own origin. Clients that send neither Origin nor Sec-Fetch-Site are not affected.
 servers:
   - url: http://127.0.0.1:8081
@@ -125,6 +128,41 @@ paths:
         $ref: '#/components/requestBodies/amount'
       responses: *payment
   /transfers:
+    get:
+      operationId: transferState
+      summary: Sharded bank only. Returns the state of a transfer.
+      parameters:
+        - name: from
+          in: query
+          required: true
+          schema:
+            $ref: '#/components/schemas/AccountId'
+        - name: key
+          in: query
+          required: true
+          description: The transfer's Idempotency-Key.
+          schema:
+            type: string
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The transfer.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Transfer'
+        '400':
+          $ref: '#/components/responses/malformed'
+        '404':
+          description: The account has no transfer with this key, or has forgotten it ("no-such-transfer").
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+        '429':
+          $ref: '#/components/responses/overloaded'
+        '503':
+          $ref: '#/components/responses/notApplied'
     post:
       operationId: transfer
       summary: Moves money from one account to another.
@@ -162,6 +200,13 @@ paths:
                     $ref: '#/components/schemas/Account'
                   index:
                     $ref: '#/components/schemas/Index'
+        '202':
+          description: Sharded bank only. The payer was debited. A retry returns the current state, which may be refunded.
+          headers: *key
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Transfer'
         '400':
           $ref: '#/components/responses/malformed'
         '403':
@@ -208,7 +253,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [accounts, next, index]
+                required: [accounts, next]
                 properties:
                   accounts:
                     type: array
@@ -217,6 +262,10 @@ paths:
                   next:
                     type: string
                     nullable: true
+                  shards:
+                    $ref: '#/components/schemas/Shards'
+                  snapshot:
+                    $ref: '#/components/schemas/Snapshot'
                   index:
                     $ref: '#/components/schemas/Index'
         '400':
@@ -239,19 +288,49 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [accounts, total, index]
+                required: [accounts, total]
                 properties:
                   accounts:
                     type: integer
                   total:
                     type: integer
                     description: In cents. It may exceed 64 bits, though no single balance does.
+                  inFlight:
+                    type: integer
+                    description: |
+                      Sharded bank only. The cents that were debited and not yet credited or refunded. It can be briefly
+                      negative, but transfers never change total + inFlight.
+                  pending:
+                    type: integer
+                    description: Sharded bank only. The number of pending transfers.
+                  shards:
+                    $ref: '#/components/schemas/Shards'
+                  snapshot:
+                    $ref: '#/components/schemas/Snapshot'
                   index:
                     $ref: '#/components/schemas/Index'
         '400':
           $ref: '#/components/responses/malformed'
         '429':
           $ref: '#/components/responses/overloaded'
+        '503':
+          $ref: '#/components/responses/notApplied'
+  /placement:
+    get:
+      operationId: placement
+      summary: Sharded bank only. Returns the nodes, shards and moves, as in Murmuration's admin API.
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The placement map.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [balanced, nodes, shards, moves]
+        '400':
+          $ref: '#/components/responses/malformed'
         '503':
           $ref: '#/components/responses/notApplied'
   /events:
@@ -281,7 +360,7 @@ paths:
   /murmuration/groups/bank/view:
     get:
       operationId: view
-      summary: Returns this node's view of the group, as in Murmuration's admin API.
+      summary: Returns this node's view of the group, as in Murmuration's admin API. Not in a sharded bank.
       responses:
         '200':
           description: The view. Errors have the format of the admin API.
@@ -292,7 +371,7 @@ paths:
   /murmuration/groups/bank/views:
     get:
       operationId: views
-      summary: Returns every node's view of the group, as in Murmuration's admin API.
+      summary: Returns every node's view of the group, as in Murmuration's admin API. Not in a sharded bank.
       responses:
         '200':
           description: The views, each with its age. Errors have the format of the admin API.
@@ -346,7 +425,7 @@ components:
     consistency:
       name: consistency
       in: query
-      description: With local, the node returns its own state, which may be stale. This works without a leader.
+      description: With local, the node returns its own state, which may be stale. This works without a leader. A sharded bank refuses it.
       schema:
         type: string
         enum: [linearizable, local]
@@ -428,7 +507,48 @@ components:
     Index:
       type: integer
       format: int64
-      description: An index of the replicated log. All nodes agree on what is at each index.
+      description: An index of the replicated log. All nodes agree on what is at each index. In a sharded bank, each shard
+        has its own log, and only payments have an index.
+    Shard:
+      type: integer
+      description: Sharded bank only. The shard of the account, or of the payer.
+    Shards:
+      type: integer
+      description: Sharded bank only. The number of shards.
+    Snapshot:
+      type: boolean
+      enum: [false]
+      description: Sharded bank only. Always false, because the shards answer at different times.
+    Transfer:
+      type: object
+      required: [state, reason, from, to, amount, index, shard]
+      properties:
+        state:
+          type: string
+          enum: [pending, completed, refunded, refused]
+        reason:
+          type: string
+          nullable: true
+          description: Why it was refunded or refused, such as "no-such-account" or "balance-overflow".
+        from:
+          type: object
+          required: [account]
+          properties:
+            account:
+              $ref: '#/components/schemas/AccountId'
+            balance: {type: integer, format: int64, description: Right after the debit; missing if it was refused.}
+        to:
+          type: object
+          required: [account]
+          properties:
+            account:
+              $ref: '#/components/schemas/AccountId'
+        amount:
+          $ref: '#/components/schemas/Amount'
+        index:
+          $ref: '#/components/schemas/Index'
+        shard:
+          $ref: '#/components/schemas/Shard'
     Account:
       type: object
       required: [account, balance]
@@ -439,10 +559,17 @@ components:
           type: integer
           format: int64
           minimum: 0
+        shard:
+          $ref: '#/components/schemas/Shard'
+        groupId:
+          type: string
+          description: Sharded bank only. The random id of the shard's group, which a restore changes.
     AccountAt:
       type: object
-      required: [account, balance, index]
+      required: [account, balance]
       properties:
+        shard:
+          $ref: '#/components/schemas/Shard'
         account:
           $ref: '#/components/schemas/AccountId'
         balance:
@@ -490,7 +617,18 @@ components:
               sentence: {type: string, description: 'The problem, its values and the remedy.'}
     View:
       type: object
+      description: A node of a sharded bank has only group, node, shards, diskBytes, why and replicas.
       properties:
+        shards:
+          $ref: '#/components/schemas/Shards'
+        replicas:
+          type: array
+          description: Sharded bank only. The view of each replica on this node, including the placement group's.
+          items:
+            $ref: '#/components/schemas/View'
+        outbox:
+          type: integer
+          description: In a replica of a shard, the commands to other accounts that are not yet delivered.
         group:
           type: string
         groupId:

@@ -86,6 +86,10 @@ async function read(after) {
     return {page, total: await request('GET', 'total'), stale: false};
   }
   const local = await request('GET', `${path}&consistency=local`);
+  if (local.field === 'consistency') {
+    // A sharded bank has no local reads.
+    return {page};
+  }
   return {page: local, total: local.code ? local : await request('GET', 'total?consistency=local'), stale: true};
 }
 
@@ -117,6 +121,14 @@ function row(account) {
 function showTotal(total) {
   if (!total.code) {
     const count = total.accounts === 1 ? '1 account holds' : `${total.accounts.toLocaleString('en-US')} accounts hold`;
-    setText(byId('total'), total.accounts === 0 ? 'There is no account yet. Open one above.' : `${count} ${money(total.total)}.`);
+    setText(byId('total'), total.accounts === 0 ? 'There is no account yet. Open one above.' : `${count} ${money(total.total)}.${inFlight(total)}`);
   }
+}
+
+function inFlight({inFlight, shards}) {
+  if (shards === undefined) {
+    return '';
+  }
+  const amount = inFlight < 0n ? `-${money(-inFlight)}` : money(inFlight);
+  return ` ${amount} is in flight. The shards are read at different times, so this is not one snapshot.`;
 }

@@ -26,8 +26,8 @@ export async function request(method, path, {body, key, seconds = method === 'GE
 
 /** JSON.parse would round amounts above 2^53. */
 function parse(text) {
-  const quoted = text.replace(/"(balance|total)":(\d+)/g, '"$1":"$2"');
-  return JSON.parse(quoted, (name, value) => (name === 'balance' || name === 'total' ? BigInt(value) : value));
+  const quoted = text.replace(/"(balance|total|inFlight)":(-?\d+)/g, '"$1":"$2"');
+  return JSON.parse(quoted, (name, value) => (['balance', 'total', 'inFlight'].includes(name) ? BigInt(value) : value));
 }
 
 /** Sends a payment: a deposit has no `from`, and a withdrawal no `to`. `cents` is a string of digits. */
@@ -38,6 +38,11 @@ export function pay({from, to, cents, key}) {
   }
   const path = to ? `accounts/${to}/deposits` : `accounts/${from}/withdrawals`;
   return request('POST', path, {body: `{"amount":${cents}}`, key});
+}
+
+/** Asks a sharded bank whether a transfer is still pending. */
+export function transferState({from, key}) {
+  return request('GET', `transfers?${new URLSearchParams({from, key})}`);
 }
 
 /** Whether the ledger executed or refused a payment. A retry with the same key cannot change that result. */

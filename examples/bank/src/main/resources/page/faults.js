@@ -13,7 +13,7 @@ const FAULTS = [
 ];
 const PROCESS = {running: 'Running', paused: 'Paused', stopped: 'Not running'};
 
-/** Returns the group view's `nodeActions`, or undefined if this server injects no faults. */
+/** Returns a map from each node's name to its buttons, which is empty if this server injects no faults. */
 export async function mountFaults() {
   const note = byId('faults-note');
   let answer = await request('GET', 'nodes');
@@ -23,7 +23,7 @@ export async function mountFaults() {
   }
   if (answer.code) {
     say(note, 'note', 'The buttons that kill, pause and cut off nodes are on the page that "bank up" serves.');
-    return undefined;
+    return new Map();
   }
   const panels = new Map(answer.nodes.map((node) => [node.node, panel(node, note)]));
   poll(async () => {
@@ -31,7 +31,7 @@ export async function mountFaults() {
     const {nodes = []} = await request('GET', 'nodes');
     nodes.forEach((node) => panels.get(node.node)?.update(node, asked));
   });
-  return (name) => panels.get(name)?.root ?? element('div');
+  return new Map(Array.from(panels, ([name, {root}]) => [name, root]));
 }
 
 function panel(initial, note) {

@@ -1,7 +1,7 @@
 // The payment form. A payment keeps its idempotency key until the ledger has decided it, so a retry cannot pay twice.
 
-import {isDecided, newKey, pay} from './api.js';
-import {byId, onClick, say, setEnabled, validated} from './dom.js';
+import {isDecided, newKey, pay, transferState} from './api.js';
+import {byId, onClick, say, setEnabled, sleep, validated} from './dom.js';
 import {centsOf, Invalid, money, ownIdOf} from './values.js';
 
 const STORAGE_KEY = 'bank-pending-payment';
@@ -14,6 +14,8 @@ export function mountPayment(onChange) {
   /** The last payment that had no effect. Browsers resend a POST by themselves, so it keeps its key too. */
   let unapplied = null;
   let sending = false;
+  /** The sharded bank's transfer whose state the form shows. */
+  let followed = null;
 
   function render() {
     const {kind, from, to} = form.elements;
@@ -27,6 +29,7 @@ export function mountPayment(onChange) {
 
   async function send(payment) {
     sending = true;
+    followed = null;
     store(payment);
     say(result, 'note', `Sending the ${describe(payment)} …`);
     render();
@@ -35,7 +38,11 @@ export function mountPayment(onChange) {
     unapplied = null;
     if (isDecided(answer)) {
       unknown = null;
-      say(result, answer.code ? 'problem' : 'done', answer.code ? refusal(payment, answer) : receipt(payment, answer));
+      if (answer.state) {
+        follow(payment, answer);
+      } else {
+        say(result, answer.code ? 'problem' : 'done', answer.code ? refusal(payment, answer) : receipt(payment, answer));
+      }
       if (!answer.code) {
         form.elements.amount.value = '';
       }
@@ -51,6 +58,23 @@ export function mountPayment(onChange) {
     }
     store(unknown);
     render();
+  }
+
+  /** A sharded bank answers after the debit, and completes or refunds the transfer later. */
+  async function follow(payment, first) {
+    followed = payment;
+    let answer = first;
+    say(result, 'note', `Pending: ${describe(payment)}. ${payment.from} was debited.`);
+    while (followed === payment && !['completed', 'refunded'].includes(answer.state)) {
+      await sleep(250);
+      answer = await transferState(payment);
+    }
+    if (followed === payment) {
+      const why = answer.reason === 'no-such-account' ? 'is not open' : 'would exceed the largest balance';
+      const done = answer.state === 'completed';
+      say(result, done ? 'done' : 'problem', done ? `Paid: ${describe(payment)}.` : `Refunded: ${describe(payment)}. ${payment.to} ${why}.`);
+      onChange();
+    }
   }
 
   form.addEventListener('submit', (event) => {

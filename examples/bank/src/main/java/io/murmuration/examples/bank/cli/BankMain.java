@@ -147,10 +147,13 @@ public final class BankMain implements Runnable {
     private int ask(Connection connection, Call call) throws InterruptedException {
         Reply reply;
         try (BankClient client = connection.client()) {
-            reply = client.send(call, connection.timeout());
+            reply = client.sendAndSettle(call, connection.timeout());
         }
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
+        if (reply instanceof Reply.Answered answered && !answered.state().isEmpty()) {
+            return reportTransfer(answered, call, connection.json());
+        }
         if (reply instanceof Reply.Answered answered) {
             if (connection.json()) {
                 out.println(answered.body());
@@ -173,9 +176,42 @@ public final class BankMain implements Runnable {
         return Exit.UNKNOWN;
     }
 
+    /** Reports a transfer of a sharded bank. */
+    private int reportTransfer(Reply.Answered transfer, Call call, boolean json) {
+        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter err = spec.commandLine().getErr();
+        String payee = transfer.body().at("/to/account").asText();
+        if (json) {
+            out.println(transfer.body());
+        }
+        if (transfer.state().equals("pending")) {
+            err.println("Pending: the payer was debited, and the shard of " + payee + " has not answered yet. Repeat"
+                    + " the command with --key " + call.key() + " to see whether it was completed or refunded.");
+            return Exit.UNKNOWN;
+        }
+        if (!transfer.carriedOut()) {
+            err.println("Refunded: " + transfer.code() + ". " + payee + " could not be credited.");
+            return Exit.REJECTED;
+        }
+        if (!json) {
+            out.println(describe(transfer.body().path("from")) + ", " + payee + " was credited");
+        }
+        return Exit.DONE;
+    }
+
     private static String describe(Reply.Answered answered) {
         JsonNode body = answered.body();
         String index = body.has("index") ? " (index " + body.path("index").asText() + ")" : "";
+        if (body.has("inFlight")) {
+            return ("%s accounts, %s cents, and %s cents in flight (pending transfers: %s; not one"
+                            + " snapshot of the %s shards)")
+                    .formatted(
+                            body.get("accounts"),
+                            body.get("total"),
+                            body.get("inFlight"),
+                            body.get("pending"),
+                            body.get("shards"));
+        }
         if (body.has("total")) {
             return body.path("accounts").asText() + " accounts, "
                     + body.path("total").asText() + " cents" + index;

@@ -1,8 +1,12 @@
 package io.murmuration.examples.bank.cli;
 
 import io.murmuration.examples.bank.demo.Demo;
+import io.murmuration.examples.bank.demo.ShardedDemo;
 import io.murmuration.examples.bank.fleet.Fleet;
 import io.murmuration.examples.bank.fleet.FleetException;
+import io.murmuration.examples.bank.fleet.JavaCommand;
+import io.murmuration.examples.bank.fleet.NodeSpec;
+import io.murmuration.examples.bank.node.StoredShards;
 import io.murmuration.examples.bank.payments.PaymentFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Runs the demo: five processes execute a file of payments and lose their leader, but no payment. */
@@ -27,7 +32,10 @@ import picocli.CommandLine.Spec;
             "Starts five nodes in a new directory, executes data/payments.csv, kills the leader under load, pauses"
                     + " another",
             "node, checks every reply, and wipes a node's disk. Exits with 0 only if no payment was lost or",
-            "executed twice, and the wiped node did not vote."
+            "executed twice, and the wiped node did not vote.",
+            "With --shards, starts three nodes, grows to five under load, kills one in the middle of a move and drains"
+                    + " another. Exits with 0 only if no payment was lost or executed twice, money was conserved, and"
+                    + " the placement ends balanced."
         },
         mixinStandardHelpOptions = true)
 final class DemoCommand implements Callable<Integer> {
@@ -39,6 +47,9 @@ final class DemoCommand implements Callable<Integer> {
 
     @Mixin
     private final PortOptions ports = new PortOptions();
+
+    @Mixin
+    private final ShardOptions shards = new ShardOptions();
 
     @Option(names = "--file", paramLabel = "FILE", description = "A payment file to use instead of data/payments.csv.")
     private @Nullable Path file;
@@ -52,13 +63,23 @@ final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Console console = Console.of(spec.commandLine().getErr());
-        PaymentFile payments = payments();
+        if (shards.count() > 0 && file != null) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "The sharded demo generates payments until its last fault; omit --file, or use \"bank load\".");
+        }
+        PaymentFile payments = shards.count() == 0 ? payments() : null;
+        if (dir != null) {
+            requireUsable(dir);
+        }
         Path given = dir;
         boolean own = given == null;
         Path directory = given == null ? Files.createTempDirectory("bank-demo-") : given;
         Fleet fleet;
         try {
-            fleet = Fleet.open(directory, ports.nodes(NODES), UpCommand.command(), line -> {});
+            JavaCommand java = UpCommand.command().withOptions(payments == null ? ShardedDemo.NODE_OPTIONS : List.of());
+            fleet = Fleet.open(directory, ports.nodes(NODES), java, line -> {});
+            fleet.shard(shards.count());
         } catch (FleetException e) {
             if (own) {
                 delete(directory);
@@ -72,7 +93,8 @@ final class DemoCommand implements Callable<Integer> {
         List<String> failures;
         boolean interrupted;
         try {
-            failures = new Demo(fleet, payments, console).run();
+            failures =
+                    payments == null ? new ShardedDemo(fleet, console).run() : new Demo(fleet, payments, console).run();
         } catch (FleetException e) {
             failures = List.of(e.getMessage() == null ? e.toString() : e.getMessage());
         } finally {
@@ -83,6 +105,16 @@ final class DemoCommand implements Callable<Integer> {
         }
         fleet.close();
         return conclude(console, directory, own, failures);
+    }
+
+    private void requireUsable(Path directory) {
+        for (NodeSpec node : ports.nodes(NODES)) {
+            Path data = directory.resolve(node.id());
+            StoredShards.require(data, shards.count());
+            if (shards.count() > 0 && Files.exists(data)) {
+                throw new FleetException(directory + " already holds a bank; give the demo an empty --dir.");
+            }
+        }
     }
 
     /** The thread that sets {@code over} first cleans up: Ctrl-C deletes the directory, a failure keeps the logs. */

@@ -3,7 +3,9 @@ package io.murmuration.examples.bank.cli;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.examples.bank.client.BankClient;
+import io.murmuration.examples.bank.client.Call;
 import io.murmuration.examples.bank.client.NodeView;
+import io.murmuration.examples.bank.client.Reply;
 import io.murmuration.examples.bank.fleet.FleetException;
 import io.murmuration.examples.bank.payments.LoadProgress;
 import io.murmuration.examples.bank.payments.Loader;
@@ -15,6 +17,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -74,7 +77,7 @@ final class LoadCommand implements Callable<Integer> {
         }
         Console console = Console.of(spec.commandLine().getErr());
         PaymentFile payments = PaymentFile.scan(file);
-        try (LoadProgress progress = LoadProgress.open(connection.dir(), payments, groupId());
+        try (LoadProgress progress = LoadProgress.open(connection.dir(), payments, groupId(payments));
                 BankClient client = new BankClient(connection.urls(), ATTEMPT_TIMEOUT)) {
             if (progress.isOutdated() && !outdated) {
                 throw new FleetException("The load of " + file + " began more than 24 hours ago, and the bank may"
@@ -104,11 +107,14 @@ final class LoadCommand implements Callable<Integer> {
         }
     }
 
-    private String groupId() throws InterruptedException {
+    private String groupId(PaymentFile payments) throws InterruptedException {
         long deadline = System.nanoTime() + connection.timeout().toNanos();
         while (System.nanoTime() < deadline) {
             for (URI url : connection.urls()) {
                 Optional<NodeView> view = NodeView.of(url, Duration.ofSeconds(1));
+                if (view.isPresent() && view.get().isSharded()) {
+                    return shardId(payments);
+                }
                 if (view.isPresent() && !view.get().groupId().isEmpty()) {
                     return view.get().groupId();
                 }
@@ -117,6 +123,21 @@ final class LoadCommand implements Callable<Integer> {
         }
         throw new FleetException("No node of the bank could be reached within "
                 + connection.timeout().toSeconds() + " s; start the bank with \"bank up\", or give a node with --url.");
+    }
+
+    /** A sharded bank has many groups. That of the file's first account identifies it, on whichever node. */
+    private String shardId(PaymentFile payments) throws InterruptedException {
+        if (payments.accounts().isEmpty()) {
+            return "sharded";
+        }
+        String account = Collections.min(payments.accounts());
+        try (BankClient client = new BankClient(connection.urls(), ATTEMPT_TIMEOUT)) {
+            if (client.send(Call.open(account), connection.timeout()) instanceof Reply.Answered opened
+                    && opened.carriedOut()) {
+                return opened.body().path("groupId").asText();
+            }
+        }
+        throw new FleetException("The account " + account + " could not be opened; see \"bank status\".");
     }
 
     private int report(Tally tally) {

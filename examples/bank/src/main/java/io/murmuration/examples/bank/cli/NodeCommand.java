@@ -33,7 +33,11 @@ final class NodeCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "The node's name; one of the members.")
+    @Option(
+            names = "--id",
+            required = true,
+            paramLabel = "ID",
+            description = "The node's name; one of the members, unless it joins.")
     private String id = "";
 
     @Option(
@@ -68,6 +72,16 @@ final class NodeCommand implements Callable<Integer> {
     @Mixin
     private final OriginOptions origins = new OriginOptions();
 
+    @Mixin
+    private final ShardOptions shards = new ShardOptions();
+
+    @Option(
+            names = "--join",
+            paramLabel = "HOST:PORT",
+            description = "Adds this node to a sharded bank, under this remoting address. --member still lists the"
+                    + " initial members.")
+    private @Nullable String join;
+
     @Option(names = "--page", hidden = true)
     private @Nullable URI page;
 
@@ -80,7 +94,9 @@ final class NodeCommand implements Callable<Integer> {
         if (untilStdinEnds) {
             endWithStdin();
         }
-        BankNode node = BankNode.start(self, members, dir, origins.list(), page);
+        BankNode node = shards.count() == 0
+                ? BankNode.start(self, members, dir, origins.list(), page)
+                : BankNode.startSharded(shards.count(), self, join, members, dir, origins.list(), page);
         PrintWriter out = spec.commandLine().getOut();
         out.println(
                 "READY " + id + " " + self.url() + "/ management http://" + host + ":" + self.managementPort() + "/");
@@ -95,8 +111,13 @@ final class NodeCommand implements Callable<Integer> {
             NodeSpec.list(5, "127.0.0.1", NodeSpec.HTTP_PORT, NodeSpec.REMOTING_PORT, NodeSpec.MANAGEMENT_PORT)
                     .forEach(node -> members.add(node.id() + "=" + node.address()));
         }
-        for (int i = 0; i < members.size(); i++) {
-            String member = members.get(i);
+        List<String> nodes = new ArrayList<>(members);
+        if (join != null) {
+            nodes.add(joiner(join));
+        }
+        shards.requireEnough(members.size(), "--member");
+        for (int i = 0; i < nodes.size(); i++) {
+            String member = nodes.get(i);
             boolean discovered = !member.equals(id) && !member.contains("=");
             if (!discovered && !member.matches(MEMBER)) {
                 throw new ParameterException(
@@ -112,7 +133,27 @@ final class NodeCommand implements Callable<Integer> {
                         managementPort == 0 ? NodeSpec.MANAGEMENT_PORT + i : managementPort);
             }
         }
-        throw new ParameterException(spec.commandLine(), "--id " + id + " is not one of the members " + members + ".");
+        throw new ParameterException(
+                spec.commandLine(),
+                "--id " + id + " is not one of the members " + members
+                        + (shards.count() == 0 ? "." : "; to add it to the bank, give its address with --join."));
+    }
+
+    private String joiner(String address) {
+        String node = id + "=" + address;
+        if (shards.count() == 0) {
+            throw new ParameterException(
+                    spec.commandLine(), "--join needs --shards: only a sharded bank grows by itself.");
+        }
+        if (members.stream().anyMatch(member -> member.equals(id) || member.startsWith(id + "="))) {
+            throw new ParameterException(spec.commandLine(), id + " is an initial member; start it without --join.");
+        }
+        if (!node.matches(MEMBER)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--id " + id + " --join " + address + " must look like --id n4 --join 127.0.0.1:25524.");
+        }
+        return node;
     }
 
     /** Exits when the launcher does. The launcher holds the other end of standard input, and never writes to it. */

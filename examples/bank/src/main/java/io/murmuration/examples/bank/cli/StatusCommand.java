@@ -3,7 +3,9 @@ package io.murmuration.examples.bank.cli;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.examples.bank.client.BankClient;
 import io.murmuration.examples.bank.client.NodeView;
+import io.murmuration.examples.bank.client.Placements;
 import io.murmuration.examples.bank.fleet.NodeState;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -14,6 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,10 +35,10 @@ final class StatusCommand implements Callable<Integer> {
     @Mixin
     private final Connection connection = new Connection();
 
-    private record Line(String name, Optional<NodeView> view, String otherwise, boolean cut) {}
+    private record Line(String name, URI url, Optional<NodeView> view, String otherwise, boolean cut) {}
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         List<Line> lines = fetch();
         PrintWriter out = spec.commandLine().getOut();
         if (connection.json()) {
@@ -44,15 +47,21 @@ final class StatusCommand implements Callable<Integer> {
                     .ifPresent(
                             view -> views.add(view.json().<ObjectNode>deepCopy().put("cut", line.cut()))));
             out.println(views);
+        } else if (lines.stream()
+                .anyMatch(line -> line.view().filter(NodeView::isSharded).isPresent())) {
+            printSharded(out, lines);
         } else {
             print(out, lines);
         }
         return lines.stream().anyMatch(line -> line.view().isPresent()) ? Exit.DONE : Exit.REJECTED;
     }
 
+    private Duration limit() {
+        return connection.timeout().compareTo(RESPONSE_TIMEOUT_MAX) < 0 ? connection.timeout() : RESPONSE_TIMEOUT_MAX;
+    }
+
     private List<Line> fetch() {
-        Duration limit =
-                connection.timeout().compareTo(RESPONSE_TIMEOUT_MAX) < 0 ? connection.timeout() : RESPONSE_TIMEOUT_MAX;
+        Duration limit = limit();
         List<URI> urls = connection.urls();
         List<NodeState> states = NodeState.of(connection.dir());
         List<CompletableFuture<Line>> asked = new ArrayList<>();
@@ -75,6 +84,7 @@ final class StatusCommand implements Callable<Integer> {
                 .orElse("cannot be reached");
         return new Line(
                 view.map(NodeView::node).orElse(name),
+                url,
                 view,
                 otherwise,
                 state.map(NodeState::cut).orElse(false));
@@ -87,10 +97,27 @@ final class StatusCommand implements Callable<Integer> {
                 .max()
                 .orElse(0);
         out.printf(ROW, "node", "role", "term", "leader", "last", "commit", "applied", "lag", "disk");
+        printEach(out, lines, (name, view) -> print(out, name, view, furthest));
+    }
+
+    private void printSharded(PrintWriter out, List<Line> lines) throws InterruptedException {
+        ShardTables tables = new ShardTables(out);
+        tables.printHeading();
+        printEach(out, lines, tables::printNode);
+        List<URI> responding = lines.stream()
+                .filter(line -> line.view().isPresent())
+                .map(Line::url)
+                .toList();
+        try (BankClient client = new BankClient(responding, RESPONSE_TIMEOUT_MAX)) {
+            tables.printPlacement(Placements.read(client, limit()));
+        }
+    }
+
+    private static void printEach(PrintWriter out, List<Line> lines, BiConsumer<String, NodeView> row) {
         for (Line line : lines) {
             line.view()
                     .ifPresentOrElse(
-                            view -> print(out, line.name(), view, furthest),
+                            view -> row.accept(line.name(), view),
                             () -> out.printf("%-5s %s%n", line.name(), line.otherwise()));
             if (line.cut()) {
                 out.println(

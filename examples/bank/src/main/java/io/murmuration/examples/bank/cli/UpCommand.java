@@ -1,6 +1,9 @@
 package io.murmuration.examples.bank.cli;
 
+import io.murmuration.examples.bank.client.BankClient;
 import io.murmuration.examples.bank.client.Books;
+import io.murmuration.examples.bank.client.Call;
+import io.murmuration.examples.bank.client.Reply;
 import io.murmuration.examples.bank.fleet.Fleet;
 import io.murmuration.examples.bank.fleet.FleetException;
 import io.murmuration.examples.bank.fleet.JavaCommand;
@@ -8,6 +11,7 @@ import io.murmuration.examples.bank.fleet.NodeSpec;
 import io.murmuration.examples.bank.fleet.Ports;
 import io.murmuration.examples.bank.fleet.RunFile;
 import io.murmuration.examples.bank.launcher.PageServer;
+import io.murmuration.examples.bank.node.StoredShards;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +45,9 @@ final class UpCommand implements Callable<Integer> {
     @Mixin
     private final OriginOptions origins = new OriginOptions();
 
+    @Mixin
+    private final ShardOptions shards = new ShardOptions();
+
     @Option(
             names = "--page-port",
             paramLabel = "PORT",
@@ -63,8 +70,11 @@ final class UpCommand implements Callable<Integer> {
         if (nodes < 1 || nodes > NODES_MAX) {
             throw new ParameterException(spec.commandLine(), "--nodes must be from 1 to " + NODES_MAX + ".");
         }
+        shards.requireEnough(nodes, "--nodes");
+        ports.nodes(NODES_MAX).forEach(node -> StoredShards.require(dir.resolve(node.id()), shards.count()));
         Console console = Console.of(spec.commandLine().getErr());
         Fleet fleet = Fleet.open(dir, ports.nodes(nodes), command(), console::say);
+        fleet.shard(shards.count());
         PageServer page;
         try {
             page = PageServer.start(fleet, pagePort(fleet.nodes()), origins.list(), console::say);
@@ -88,14 +98,26 @@ final class UpCommand implements Callable<Integer> {
             console.say(node.id() + " is listening at " + node.url() + "/ (management http://" + node.host() + ":"
                     + node.managementPort() + "/)");
         }
-        String leader = Books.awaitLeader(fleet.urls(), LEADER_WITHIN)
-                .map(id -> id + " is the leader.")
-                .orElse("There is no leader yet; see \"bank status\".");
+        String leader = shards.count() == 0 ? awaitLeader(fleet) : awaitShards(fleet);
         console.say("The page, with buttons for faults, is at " + page.url());
         console.say("All nodes are running. " + leader + " Ctrl-C stops them.");
         while (true) {
             fleet.serveRequests();
             Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    private static String awaitLeader(Fleet fleet) throws InterruptedException {
+        return Books.awaitLeader(fleet.urls(), LEADER_WITHIN)
+                .map(id -> id + " is the leader.")
+                .orElse("There is no leader yet; see \"bank status\".");
+    }
+
+    private static String awaitShards(Fleet fleet) throws InterruptedException {
+        try (BankClient client = new BankClient(fleet.urls(), Duration.ofSeconds(5))) {
+            return client.send(Call.get("/total"), READY_WITHIN) instanceof Reply.Answered
+                    ? "Every shard has a leader."
+                    : "Not every shard has a leader yet; see \"bank status\".";
         }
     }
 

@@ -107,6 +107,32 @@ public final class BankClient implements AutoCloseable {
         return unknown && !call.reads() ? new Reply.Unknown(why) : new Reply.NotApplied(why);
     }
 
+    /**
+     * Sends a call like {@link #send}. If it is a transfer that a sharded bank reports as pending, also waits until it
+     * is completed or refunded.
+     *
+     * @param call the request
+     * @param timeout how long to retry and wait
+     * @return the last response, which is still pending at the timeout
+     * @throws InterruptedException if the thread is interrupted; the outcome is then unknown
+     */
+    public Reply sendAndSettle(Call call, Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Reply reply = send(call, timeout);
+        for (int polls = 1; System.nanoTime() < deadline; polls++) {
+            if (!(reply instanceof Reply.Answered last && last.state().equals("pending")) || call.key() == null) {
+                break;
+            }
+            Thread.sleep(BACK_OFF_MILLIS * Math.min(polls, 10));
+            Call poll = Call.transferState(last.body().at("/from/account").asText(), call.key());
+            if (send(poll, Duration.ofNanos(deadline - System.nanoTime())) instanceof Reply.Answered next
+                    && !next.state().isEmpty()) {
+                reply = next;
+            }
+        }
+        return reply;
+    }
+
     private Reply attempt(int target, Call call, Duration limit) throws InterruptedException {
         URI base = targets.url(target);
         try {

@@ -67,23 +67,41 @@ public final class Books {
      * @throws IllegalStateException if the node does not respond
      */
     public static Map<String, Long> of(URI url) throws InterruptedException {
-        Map<String, Long> books = new HashMap<>();
         try (BankClient client = new BankClient(List.of(url), Duration.ofSeconds(5))) {
-            String after = "";
-            boolean more = true;
-            while (more) {
-                Call page = Call.get("/accounts?consistency=local&limit=200&after=" + after);
-                if (!(client.send(page, Duration.ofSeconds(10)) instanceof Reply.Answered answered)) {
-                    throw new IllegalStateException(url + " did not return its accounts.");
-                }
-                for (JsonNode account : answered.body().path("accounts")) {
-                    books.put(
-                            account.path("account").asText(),
-                            account.path("balance").asLong());
-                }
-                after = answered.body().path("next").asText("");
-                more = answered.body().path("next").isTextual();
+            return read(client, "local", Duration.ofSeconds(10), url.toString());
+        }
+    }
+
+    /**
+     * Reads all accounts of the bank, with one linearizable read for each page.
+     *
+     * @param client the client
+     * @param timeout how long to retry each page
+     * @return the balance of each account
+     * @throws InterruptedException if the thread is interrupted
+     * @throws IllegalStateException if the bank does not respond
+     */
+    public static Map<String, Long> of(BankClient client, Duration timeout) throws InterruptedException {
+        return read(client, "linearizable", timeout, "The bank");
+    }
+
+    private static Map<String, Long> read(BankClient client, String consistency, Duration timeout, String source)
+            throws InterruptedException {
+        Map<String, Long> books = new HashMap<>();
+        String after = "";
+        boolean more = true;
+        while (more) {
+            Call page = Call.get("/accounts?consistency=" + consistency + "&limit=200&after=" + after);
+            if (!(client.send(page, timeout) instanceof Reply.Answered answered && answered.carriedOut())) {
+                throw new IllegalStateException(source + " did not return its accounts.");
             }
+            for (JsonNode account : answered.body().path("accounts")) {
+                books.put(
+                        account.path("account").asText(),
+                        account.path("balance").asLong());
+            }
+            after = answered.body().path("next").asText("");
+            more = answered.body().path("next").isTextual();
         }
         return books;
     }

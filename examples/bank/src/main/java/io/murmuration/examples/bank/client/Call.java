@@ -1,6 +1,8 @@
 package io.murmuration.examples.bank.client;
 
 import io.murmuration.examples.bank.payments.Row;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,17 @@ public record Call(
      */
     public static Call payment(Row row) {
         return payment(row.from(), row.to(), row.amount(), row.id());
+    }
+
+    /**
+     * Asks a sharded bank for the state of a transfer.
+     *
+     * @param from the account that paid
+     * @param key the transfer's idempotency key
+     * @return the call
+     */
+    public static Call transferState(String from, String key) {
+        return get("/transfers?from=" + from + "&key=" + URLEncoder.encode(key, StandardCharsets.UTF_8));
     }
 
     boolean reads() {

@@ -82,6 +82,28 @@ public record NodeView(JsonNode json) {
         return json.path("groupId").asText("");
     }
 
+    /** {@return whether this is the view of a sharded bank's node, which consists of {@link #replicas}} */
+    public boolean isSharded() {
+        return json.has("shards");
+    }
+
+    /** {@return the views of the replicas on a sharded bank's node, including one of the placement group} */
+    public List<NodeView> replicas() {
+        List<NodeView> replicas = new ArrayList<>();
+        json.path("replicas").forEach(replica -> replicas.add(new NodeView(replica)));
+        return replicas;
+    }
+
+    /** {@return whether this is the view of a shard's replica} */
+    public boolean isShard() {
+        return group().matches("bank-[0-9]+-of-[0-9]+");
+    }
+
+    /** {@return the group's name} */
+    public String group() {
+        return json.path("group").asText("");
+    }
+
     /**
      * The leader, as far as the node knows.
      *

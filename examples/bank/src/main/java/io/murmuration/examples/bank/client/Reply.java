@@ -14,19 +14,28 @@ public sealed interface Reply {
         /**
          * Whether the request succeeded.
          *
-         * @return true for 200 and 201
+         * @return true for 200 to 202, except for a sharded bank's transfer that was refused or refunded
          */
         public boolean carriedOut() {
-            return status == 200 || status == 201;
+            return status >= 200 && status <= 202 && !body.hasNonNull("reason");
         }
 
         /**
-         * The problem's code.
+         * The state of a sharded bank's transfer.
+         *
+         * @return pending, completed, refunded or refused; empty for any other response
+         */
+        public String state() {
+            return body.path("state").asText("");
+        }
+
+        /**
+         * The problem's code, or the reason of a refund.
          *
          * @return the code, or the status if there is none
          */
         public String code() {
-            return body.path("code").asText(Integer.toString(status));
+            return body.path("code").asText(body.path("reason").asText(Integer.toString(status)));
         }
 
         /**

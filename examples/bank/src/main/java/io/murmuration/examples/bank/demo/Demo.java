@@ -33,8 +33,7 @@ public final class Demo implements LostDisk.Listener {
     private final Fleet fleet;
     private final PaymentFile file;
     private final Console console;
-    private final List<String> failures = new ArrayList<>();
-    private final long startedAt = System.nanoTime();
+    private final Report report;
 
     /**
      * Creates the demo.
@@ -47,6 +46,7 @@ public final class Demo implements LostDisk.Listener {
         this.fleet = fleet;
         this.file = file;
         this.console = console;
+        this.report = new Report(console);
     }
 
     /**
@@ -63,18 +63,18 @@ public final class Demo implements LostDisk.Listener {
             say("Opening " + file.accounts().size() + " accounts.");
             int notOpened = loader.open(file.accounts());
             if (notOpened > 0) {
-                failures.add(notOpened + " accounts could not be opened.");
-                return failures;
+                report.fail(notOpened + " accounts could not be opened.");
+                return report.failures();
             }
             say("Executing " + file.rows() + " payments, " + IN_FLIGHT + " at a time, on all nodes.");
             Recorder recorder = load(loader);
             Replay replay = check(client, recorder);
-            if (failures.isEmpty()) {
+            if (report.failures().isEmpty()) {
                 new LostDisk(fleet, this).run();
                 checkTotal(client, replay);
             }
         }
-        return failures;
+        return report.failures();
     }
 
     private void start() throws InterruptedException {
@@ -117,10 +117,10 @@ public final class Demo implements LostDisk.Listener {
         faults.join(LOAD_WITHIN.toMillis());
         console.endProgress();
         if (faults.isAlive()) {
-            failures.add("Fault injection did not finish.");
+            report.fail("Fault injection did not finish.");
         }
         synchronized (broken) {
-            broken.forEach(failure -> failures.add("Fault injection failed: " + failure));
+            broken.forEach(failure -> report.fail("Fault injection failed: " + failure));
         }
         return recorder;
     }
@@ -252,15 +252,12 @@ public final class Demo implements LostDisk.Listener {
 
     @Override
     public void holds(String what, List<String> problems) {
-        say((problems.isEmpty() ? "  passed: " : "  FAILED: ") + what);
-        problems.forEach(problem -> say("    " + problem));
-        failures.addAll(problems);
+        report.holds(what, problems);
     }
 
     @Override
     public void say(String what) {
-        long millis = (System.nanoTime() - startedAt) / 1_000_000;
-        console.say(String.format(Locale.ROOT, "%5.1f s  %s", millis / 1000.0, what));
+        report.say(what);
     }
 
     private static String seconds(Duration time) {

@@ -1,5 +1,6 @@
 package io.murmuration.examples.bank.fleet;
 
+import io.murmuration.examples.bank.ledger.ShardLedger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -40,6 +41,8 @@ public final class Fleet implements AutoCloseable {
     private final Watchdog watchdog;
     private final Map<String, Process> processes = new LinkedHashMap<>();
     private @Nullable Cuts cuts;
+    private int shards;
+    private Map<String, String> environment = Map.of();
     private int pagePort;
     private List<String> pageArguments = List.of();
     private boolean closed;
@@ -165,6 +168,30 @@ public final class Fleet implements AutoCloseable {
                 .toList();
     }
 
+    /**
+     * Makes the bank sharded. Its initial members are the first three nodes, and the others join, so a later fleet in
+     * the same directory may have more nodes. Call it before any node starts.
+     *
+     * @param count the number of shards, or 0 for an unsharded bank
+     */
+    public synchronized void shard(int count) {
+        shards = count;
+    }
+
+    /** {@return the number of shards, or 0 if the bank is not sharded} */
+    public synchronized int shards() {
+        return shards;
+    }
+
+    /**
+     * Sets environment variables for the nodes that start from now on.
+     *
+     * @param variables the variables, in addition to those of this process
+     */
+    public synchronized void setEnvironment(Map<String, String> variables) {
+        environment = Map.copyOf(variables);
+    }
+
     /** Starts all nodes. */
     public void startAll() {
         specs.forEach(spec -> start(spec.id()));
@@ -185,10 +212,11 @@ public final class Fleet implements AutoCloseable {
         command.addAll(java.with(cuts == null ? List.of() : cuts.jvmOptions(id), arguments(spec)));
         try {
             // Ctrl-C reaches every process of a terminal. The nodes ignore it, and the launcher stops them gracefully.
-            Process process = new ProcessBuilder(command)
+            ProcessBuilder builder = new ProcessBuilder(command)
                     .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()))
-                    .start();
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
+            builder.environment().putAll(environment);
+            Process process = builder.start();
             watchdog.watch(process.pid());
             processes.put(id, process);
             Future<?> unused = process.onExit().thenAccept(gone -> ended(id, gone));
@@ -204,7 +232,14 @@ public final class Fleet implements AutoCloseable {
         arguments.addAll(List.of("--management-port", Integer.toString(spec.managementPort())));
         arguments.add("--until-stdin-ends");
         arguments.addAll(pageArguments);
-        for (NodeSpec member : specs) {
+        List<NodeSpec> members = shards == 0 ? specs : specs.subList(0, ShardLedger.REPLICAS);
+        if (shards > 0) {
+            arguments.add("--shards=" + shards);
+        }
+        if (!members.contains(spec)) {
+            arguments.add("--join=" + spec.address());
+        }
+        for (NodeSpec member : members) {
             arguments.addAll(List.of("--member", member.id() + "=" + member.address()));
         }
         return arguments;

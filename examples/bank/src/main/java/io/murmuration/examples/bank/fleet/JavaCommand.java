@@ -43,6 +43,17 @@ public record JavaCommand(String classPath, List<String> options, List<String> m
         return new JavaCommand(other, options, main);
     }
 
+    /** Returns a copy with further JVM options. */
+    public JavaCommand withOptions(List<String> more) {
+        return new JavaCommand(
+                classPath, Stream.concat(options.stream(), more.stream()).toList(), main);
+    }
+
+    /** Returns the command line. */
+    public List<String> line() {
+        return with(List.of(), List.of());
+    }
+
     /** Returns a copy without the test kit on its class path. Only the launcher needs it. */
     public JavaCommand withoutTestKit() {
         Path testKit;

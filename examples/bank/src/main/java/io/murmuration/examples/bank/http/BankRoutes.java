@@ -6,16 +6,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Explanation;
 import io.murmuration.Finding;
-import io.murmuration.Indexed;
 import io.murmuration.Replica;
-import io.murmuration.examples.bank.ledger.BankCommand.Balance;
-import io.murmuration.examples.bank.ledger.BankCommand.Deposit;
-import io.murmuration.examples.bank.ledger.BankCommand.Open;
-import io.murmuration.examples.bank.ledger.BankCommand.Receipt;
-import io.murmuration.examples.bank.ledger.BankCommand.Transfer;
-import io.murmuration.examples.bank.ledger.BankCommand.Withdraw;
 import io.murmuration.examples.bank.ledger.Ledger;
-import io.murmuration.machine.Command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,8 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -39,6 +29,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.ExceptionHandler;
 import org.apache.pekko.http.javadsl.server.MethodRejection;
+import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Rejection;
 import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -47,7 +38,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 public final class BankRoutes extends AllDirectives {
     static final Duration BODY_WITHIN = Duration.ofSeconds(10);
 
-    private final Replica<Ledger> bank;
+    private final Backend bank;
     private final EventStream events;
     private final Duration bodyWithin;
 
@@ -62,6 +53,10 @@ public final class BankRoutes extends AllDirectives {
     }
 
     BankRoutes(Replica<Ledger> bank, EventStream events, Duration bodyWithin) {
+        this(new GroupBackend(bank), events, bodyWithin);
+    }
+
+    BankRoutes(Backend bank, EventStream events, Duration bodyWithin) {
         this.bank = bank;
         this.events = events;
         this.bodyWithin = bodyWithin;
@@ -112,7 +107,7 @@ public final class BankRoutes extends AllDirectives {
                 path(
                         "explain",
                         () -> get(() -> completeWithFuture(bank.explain().thenApply(BankRoutes::explained)))),
-                path("total", () -> get(() -> query(this::total))),
+                path("total", () -> get(() -> query(bank::total))),
                 path("transfers", () -> post(() -> payment(List.of("from", "to", "amount"), this::transfer))),
                 path("accounts", () -> get(() -> query(this::accounts))),
                 path(segment("accounts").slash(segment()), this::account),
@@ -121,7 +116,15 @@ public final class BankRoutes extends AllDirectives {
                         id -> post(() -> payment(List.of("amount"), (body, ask) -> deposit(id, body, ask)))),
                 path(
                         segment("accounts").slash(segment()).slash("withdrawals"),
-                        id -> post(() -> payment(List.of("amount"), (body, ask) -> withdraw(id, body, ask)))));
+                        id -> post(() -> payment(List.of("amount"), (body, ask) -> withdraw(id, body, ask)))),
+                moreReads());
+    }
+
+    private Route moreReads() {
+        return bank.moreReads().entrySet().stream()
+                .map(read ->
+                        path(PathMatchers.separateOnSlashes(read.getKey()), () -> get(() -> query(read.getValue()))))
+                .reduce(reject(), Route::orElse);
     }
 
     private static HttpResponse explained(Explanation explanation) {
@@ -140,24 +143,8 @@ public final class BankRoutes extends AllDirectives {
 
     private Route account(String id) {
         return concat(
-                get(() -> query(options -> balance(Body.account("account", id), options))),
+                get(() -> query(options -> bank.balance(Body.account("account", id), options))),
                 put(() -> extractRequest(request -> withBody(request, bytes -> open(id, RequestOptions.of(request))))));
-    }
-
-    /** A request with its timeout and read consistency. */
-    private record RequestOptions(Duration timeout, boolean local, HttpRequest request) {
-        static RequestOptions of(HttpRequest request) {
-            return new RequestOptions(
-                    Query.timeout(query(request, "timeout")), Query.local(query(request, "consistency")), request);
-        }
-
-        Optional<String> query(String name) {
-            return query(request, name);
-        }
-
-        private static Optional<String> query(HttpRequest request, String name) {
-            return request.getUri().query().get(name);
-        }
     }
 
     private Route query(Function<RequestOptions, CompletionStage<HttpResponse>> answer) {
@@ -193,24 +180,15 @@ public final class BankRoutes extends AllDirectives {
     }
 
     private CompletionStage<HttpResponse> open(String id, RequestOptions options) {
-        return bank.ask(new Open(Body.account("account", id)), options.timeout())
-                .thenApply(opened ->
-                        Json.answer(opened.created() ? 201 : 200, Json.account(opened.account(), opened.balance())));
+        return bank.open(Body.account("account", id), options.timeout());
     }
 
     private CompletionStage<HttpResponse> deposit(String id, Body body, Payment payment) {
-        return receipt(new Deposit(Body.account("account", id), body.amount(), payment.id()), payment.timeout());
+        return bank.deposit(Body.account("account", id), body.amount(), payment.id(), payment.timeout());
     }
 
     private CompletionStage<HttpResponse> withdraw(String id, Body body, Payment payment) {
-        return receipt(new Withdraw(Body.account("account", id), body.amount(), payment.id()), payment.timeout());
-    }
-
-    private CompletionStage<HttpResponse> receipt(Command<Receipt> command, Duration timeout) {
-        return bank.ask(command, timeout).thenApply(receipt -> {
-            ObjectNode answer = Json.account(receipt.account(), receipt.balance());
-            return Json.answer(200, answer.put("index", receipt.index()));
-        });
+        return bank.withdraw(Body.account("account", id), body.amount(), payment.id(), payment.timeout());
     }
 
     private CompletionStage<HttpResponse> transfer(Body body, Payment payment) {
@@ -219,53 +197,11 @@ public final class BankRoutes extends AllDirectives {
         if (from.equals(to)) {
             throw new Problem.Thrown(Problem.malformed("to", "The source and destination accounts must differ."));
         }
-        return bank.ask(new Transfer(from, to, body.amount(), payment.id()), payment.timeout())
-                .thenApply(done -> {
-                    ObjectNode answer = Json.object();
-                    answer.set(
-                            "from",
-                            Json.account(done.from().account(), done.from().balance()));
-                    answer.set("to", Json.account(done.to().account(), done.to().balance()));
-                    return Json.answer(200, answer.put("index", done.index()));
-                });
-    }
-
-    private CompletionStage<HttpResponse> balance(String account, RequestOptions options) {
-        return read(options, ledger -> ledger.balanceOf(account)).thenApply(found -> {
-            OptionalLong balance = found.value();
-            return balance.isEmpty()
-                    ? Problem.notOpen(account, found.index()).response()
-                    : Json.answer(
-                            200, Json.account(account, balance.getAsLong()).put("index", found.index()));
-        });
+        return bank.transfer(from, to, body.amount(), payment.id(), payment.timeout());
     }
 
     private CompletionStage<HttpResponse> accounts(RequestOptions options) {
-        String after = Query.after(options.query("after"));
-        int limit = Query.limit(options.query("limit"));
-        return read(options, ledger -> ledger.page(after, limit)).thenApply(found -> {
-            ObjectNode answer = Json.object();
-            ArrayNode accounts = answer.putArray("accounts");
-            for (Balance balance : found.value().accounts()) {
-                accounts.add(Json.account(balance.account(), balance.balance()));
-            }
-            return Json.answer(200, answer.put("next", found.value().next()).put("index", found.index()));
-        });
-    }
-
-    private CompletionStage<HttpResponse> total(RequestOptions options) {
-        return read(
-                        options,
-                        ledger ->
-                                Json.object().put("accounts", ledger.accounts()).put("total", ledger.total()))
-                .thenApply(found -> Json.answer(200, found.value().put("index", found.index())));
-    }
-
-    private <T> CompletionStage<Indexed<T>> read(RequestOptions options, Function<Ledger, T> query) {
-        if (options.local()) {
-            return bank.readLocal(query);
-        }
-        return bank.readIndexed(query, options.timeout());
+        return bank.accounts(Query.after(options.query("after")), Query.limit(options.query("limit")), options);
     }
 
     private RejectionHandler rejections() {

@@ -2,6 +2,7 @@ package io.murmuration.examples.bank.http;
 
 import io.murmuration.Replica;
 import io.murmuration.examples.bank.ledger.Ledger;
+import io.murmuration.sharding.ShardedService;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /** The bank's HTTP interface of one node, bound to a port. */
@@ -60,10 +62,35 @@ public final class BankServer {
             OriginGuard guard,
             PageRoutes page) {
         EventStream events = new EventStream(bank, diskBytes);
+        return bind(system, host, port, new BankRoutes(bank, events).route(guard, page), events);
+    }
+
+    /**
+     * Binds the interface of a sharded bank.
+     *
+     * @param bank the sharded service on this node
+     * @return the server; fails if the port is taken
+     */
+    public static CompletionStage<BankServer> bindSharded(
+            ActorSystem<?> system,
+            ShardedService bank,
+            String host,
+            int port,
+            LongSupplier diskBytes,
+            OriginGuard guard,
+            PageRoutes page) {
+        LocalReplicas local = new LocalReplicas(system, bank, diskBytes);
+        EventStream events = new EventStream(local::view);
+        BankRoutes routes = new BankRoutes(new ShardedBackend(bank, local), events, BankRoutes.BODY_WITHIN);
+        return bind(system, host, port, routes.route(guard, page), events);
+    }
+
+    private static CompletionStage<BankServer> bind(
+            ActorSystem<?> system, String host, int port, Route route, EventStream events) {
         return Http.get(system)
                 .newServerAt(host, port)
                 .withSettings(settings(system))
-                .bind(new BankRoutes(bank, events).route(guard, page))
+                .bind(route)
                 .thenApply(binding -> new BankServer(binding, events));
     }
 

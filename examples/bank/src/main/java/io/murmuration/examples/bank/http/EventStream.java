@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -31,8 +32,7 @@ public final class EventStream {
     private static final Duration HEARTBEAT_EACH = Duration.ofSeconds(5);
     private static final String HEARTBEAT = ":\n\n";
 
-    private final Replica<Ledger> bank;
-    private final LongSupplier diskBytes;
+    private final Supplier<CompletionStage<ObjectNode>> source;
     private final SharedKillSwitch end = KillSwitches.shared("bank-events");
 
     /**
@@ -42,8 +42,12 @@ public final class EventStream {
      * @param diskBytes this node's disk usage; must be quick
      */
     public EventStream(Replica<Ledger> bank, LongSupplier diskBytes) {
-        this.bank = bank;
-        this.diskBytes = diskBytes;
+        this(() -> bank.status()
+                .thenCompose(status -> window(bank).handle((window, failure) -> view(status, diskBytes, window))));
+    }
+
+    EventStream(Supplier<CompletionStage<ObjectNode>> source) {
+        this.source = source;
     }
 
     /** Ends all streams, so that the node can stop. */
@@ -75,20 +79,18 @@ public final class EventStream {
     }
 
     private CompletionStage<String> view() {
-        return bank.status()
-                .thenCompose(status -> window().handle((window, failure) -> Json.text(view(status, window))))
-                .exceptionally(failure -> "");
+        return source.get().thenApply(Json::text).exceptionally(failure -> "");
     }
 
     /** Times out early, so that a stuck state machine is reported promptly, without its window. */
-    private CompletionStage<Indexed<Ledger.Window>> window() {
+    private static CompletionStage<Indexed<Ledger.Window>> window(Replica<Ledger> bank) {
         return bank.readLocal(Ledger::window)
                 .toCompletableFuture()
                 .copy()
                 .orTimeout(WINDOW_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private ObjectNode view(Status status, @Nullable Indexed<Ledger.Window> window) {
+    static ObjectNode view(Status status, LongSupplier diskBytes, @Nullable Indexed<Ledger.Window> window) {
         ObjectNode view = Json.object();
         view.put("group", status.group()).put("groupId", status.groupId()).put("node", status.node());
         view.put("role", status.role()).put("term", status.term()).put("leader", status.leader());

@@ -72,9 +72,18 @@ public record Problem(
         return of(404, "no-such-resource", "No such resource", "There is nothing at " + path + "; see /openapi.yaml.");
     }
 
-    static Problem notOpen(String account, long index) {
+    static Problem notOpen(String account, @Nullable Long index) {
         String detail = "The account " + account + " is not open; open it with PUT /accounts/" + account + ".";
         return new Problem(404, "no-such-account", "No such account", detail, null, index);
+    }
+
+    static Problem noSuchTransfer(String from) {
+        return of(
+                404,
+                "no-such-transfer",
+                "No such transfer",
+                "The account " + from + " has no transfer with this key: it has not been decided, or was forgotten"
+                        + " after a day. If you sent it recently, send it again with the same Idempotency-Key.");
     }
 
     /** Returns the body of the response. */

@@ -26,14 +26,16 @@ final class ApiForwarder implements AutoCloseable {
 
     private final BankClient client;
     private final NodeStates states;
+    private final boolean sharded;
 
-    ApiForwarder(List<URI> nodes, NodeStates states) {
+    ApiForwarder(List<URI> nodes, NodeStates states, boolean sharded) {
+        this.sharded = sharded;
         this.client = new BankClient(nodes, ATTEMPT_TIMEOUT, states::isFaulty);
         this.states = states;
     }
 
-    static boolean handles(String method, String path) {
-        return METHODS.contains(method) && PATH.matcher(path).matches();
+    boolean handles(String method, String path) {
+        return METHODS.contains(method) && (PATH.matcher(path).matches() || (sharded && path.equals("/placement")));
     }
 
     Response forward(HttpExchange exchange) throws IOException, InterruptedException {
@@ -76,6 +78,10 @@ final class ApiForwarder implements AutoCloseable {
     /** Without a majority, the faults explain a failure better than the last node's error does. */
     private String explain(String lastError) {
         List<String> faults = states.faults();
+        if (sharded && !faults.isEmpty()) {
+            return "Each shard needs two of its three replicas, and " + String.join(", ", faults) + ". The last error: "
+                    + lastError;
+        }
         return 2 * faults.size() >= states.get().size()
                 ? "The bank needs a majority of its nodes, but " + String.join(", ", faults) + "."
                 : "The last error: " + lastError;

@@ -43,7 +43,7 @@ public final class PageServer implements AutoCloseable {
         this.server = server;
         this.guard = new OriginGuard(HOST, origins);
         this.states = new NodeStates(fleet.dir());
-        this.api = new ApiForwarder(fleet.urls(), states);
+        this.api = new ApiForwarder(fleet.urls(), states, fleet.shards() > 0);
         this.views = new ViewCollector(fleet);
         this.faults = new FaultRoutes(new Faults(fleet.dir()), states, log);
     }
@@ -107,7 +107,7 @@ public final class PageServer implements AutoCloseable {
         if (refusal.isPresent()) {
             return Response.of(refusal.get());
         }
-        if (ApiForwarder.handles(method, path)) {
+        if (api.handles(method, path)) {
             return api.forward(exchange);
         }
         if (method.equals("GET") && path.equals(ViewCollector.PATH)) {

@@ -179,7 +179,7 @@ public final class Loader {
      * @throws InterruptedException if the thread is interrupted
      */
     public Outcome carryOut(Row row) throws InterruptedException {
-        Reply reply = client.send(Call.payment(row), deadline);
+        Reply reply = client.sendAndSettle(Call.payment(row), deadline);
         if (reply instanceof Reply.Answered answered) {
             if (answered.code().equals(Refusal.IDEMPOTENCY_CONFLICT.code())) {
                 String why = "the id " + row.id() + " was used for another payment";

@@ -31,6 +31,8 @@ class OpenApiTest {
         "post, /accounts/{id}/deposits",
         "post, /accounts/{id}/withdrawals",
         "post, /transfers",
+        "get, /transfers",
+        "get, /placement",
         "get, /accounts",
         "get, /total",
         "get, /events",
@@ -46,7 +48,7 @@ class OpenApiTest {
 
     @Test
     void describesNothingElse() {
-        assertThat(operations().values().stream().mapToInt(Set::size).sum()).isEqualTo(13);
+        assertThat(operations().values().stream().mapToInt(Set::size).sum()).isEqualTo(15);
     }
 
     @ParameterizedTest
