@@ -139,6 +139,9 @@ public final class FaultProfile {
         }
         if (allowed.contains(Fault.PLACED) && allowed.size() <= 2 * FEW) {
             faults.add(Fault.PLACED);
+            if (allowed.contains(Fault.CHANGE_MEMBERS)) {
+                faults.add(Fault.CHANGE_MEMBERS);
+            }
         }
     }
 
