@@ -2,18 +2,22 @@ package io.murmuration.sharding.node;
 
 import io.murmuration.sharding.placement.NodeEntry;
 import io.murmuration.sharding.placement.PlacementMap;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.UniqueAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Pekko cluster's members, by node name. Thread-safe. */
+/** The Pekko cluster's members, by node name. Not thread-safe. */
 final class ClusterNodes {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNodes.class);
     private static final String ROLE = "murmuration-node-";
@@ -25,6 +29,7 @@ final class ClusterNodes {
     private final Cluster cluster;
     private final String node;
     private final boolean downs;
+    private final Map<UniqueAddress, Long> unreachableSince = new HashMap<>();
 
     ClusterNodes(ActorSystem<?> system, String node) {
         this.cluster = Cluster.get(system.classicSystem());
@@ -54,11 +59,25 @@ final class ClusterNodes {
         return names;
     }
 
-    /** Downs the unreachable members of dead nodes, which would keep restarted nodes from rejoining the cluster. */
-    void downDead(PlacementMap map) {
+    /** Notes which members are unreachable. Every node does, because any may become the placement leader. */
+    void note(long now) {
+        Set<UniqueAddress> unreachable = cluster.state().getUnreachable().stream()
+                .map(Member::uniqueAddress)
+                .collect(Collectors.toSet());
+        unreachableSince.keySet().retainAll(unreachable);
+        unreachable.forEach(member -> unreachableSince.putIfAbsent(member, now));
+    }
+
+    /**
+     * Downs the members of dead nodes, which would keep restarted nodes from rejoining the cluster. The member itself
+     * must have been unreachable for long: a dead node's new process can be unreachable for a moment as it joins.
+     */
+    void downDead(PlacementMap map, long now) {
+        long limit = map.header().rules().replaceAfter().toNanos();
         for (Member member : cluster.state().getUnreachable()) {
             NodeEntry known = name(member).map(map.nodes()::get).orElse(null);
             if (downs
+                    && now - unreachableSince.getOrDefault(member.uniqueAddress(), now) >= limit
                     && known != null
                     && known.health() == NodeEntry.Health.DEAD
                     && !member.status().equals(MemberStatus.down())) {

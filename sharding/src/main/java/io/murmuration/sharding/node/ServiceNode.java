@@ -34,9 +34,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import org.apache.pekko.Done;
-import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,7 +63,6 @@ public final class ServiceNode {
     private final CompletableFuture<String> refused = new CompletableFuture<>();
     private final CompletableFuture<Void> halting = new CompletableFuture<>();
     private volatile CompletableFuture<Void> halted = CompletableFuture.completedFuture(null);
-    private volatile @Nullable Cancellable shutdownTask;
     private volatile boolean avoidsLeadership;
     private volatile boolean resumed;
     private volatile @Nullable String failure;
@@ -96,12 +92,6 @@ public final class ServiceNode {
 
     /** Resumes the stored replicas and then runs the agent, both in the background. */
     public void start() {
-        // The agent must end before the replicas stop, or it would report them as lost.
-        shutdownTask = CoordinatedShutdown.get(system)
-                .addCancellableTask(
-                        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-                        "murmuration-sharding-" + service,
-                        () -> halt().thenApply(done -> Done.getInstance()));
         CompletableFuture<Void> ended = new CompletableFuture<>();
         halted = ended;
         Thread thread = new Thread(() -> run(ended), system.name() + "-placement-agent-" + service);
@@ -148,6 +138,7 @@ public final class ServiceNode {
         if (!resumed) {
             resume();
         }
+        cluster.note(System.nanoTime());
         PlacementMap map = await(group.read(ASK_TIMEOUT));
         ServiceIdentity created = map.header().identity();
         if (created != null && !created.equals(group.identity())) {
@@ -155,10 +146,10 @@ public final class ServiceNode {
             return settings.refresh();
         }
         if (!ready.isDone() && map.allShardsExist()) {
-            ready.completeAsync(() -> null); // A caller's callback must not block the agent.
+            ready.complete(null);
         }
         if (group.isLeader()) {
-            cluster.downDead(map);
+            cluster.downDead(map, System.nanoTime());
             Observe differences = Observer.differences(map, settings, cluster.reachable(), Instant.now());
             if (differences != null) {
                 ask(differences);
@@ -246,7 +237,7 @@ public final class ServiceNode {
 
     /** {@return a stage that completes when the definition is confirmed and all shards exist} */
     public CompletionStage<Void> ready() {
-        return ready.copy();
+        return ready.whenCompleteAsync((done, failed) -> {}); // A caller's callback must not block the agent.
     }
 
     /** {@return a stage that completes with the reason if this node's definition does not match the service} */
@@ -335,19 +326,14 @@ public final class ServiceNode {
         wakeUp.release();
     }
 
-    /** Stops the agent and the placement group's replica or client. Close the shards' slots afterwards. */
+    /**
+     * Stops the agent and the placement group's replica or client. Wait for it before the shards' replicas stop, or the
+     * agent reports them as lost.
+     */
     public CompletionStage<Void> stop() {
-        Cancellable task = shutdownTask;
-        if (task != null) {
-            task.cancel();
-        }
-        return halt().thenCompose(ended -> group.slot(PlacementMap.PLACEMENT).close(stoppedMessage()));
-    }
-
-    private CompletionStage<Void> halt() {
         halting.complete(null);
         wakeUp.release();
         ready.completeExceptionally(new IllegalStateException(stoppedMessage()));
-        return halted;
+        return halted.thenCompose(ended -> group.slot(PlacementMap.PLACEMENT).close(stoppedMessage()));
     }
 }

@@ -135,7 +135,8 @@ public final class Planning {
     private static NodeInfo info(NodeEntry node) {
         Availability availability = switch (node.health()) {
             case ALIVE -> node.hosts() ? Availability.UP : Availability.DRAINING;
-            case UNREACHABLE -> Availability.UNREACHABLE;
+            // Its replicas are to leave anyway, so there is no need to wait for it.
+            case UNREACHABLE -> node.draining() ? Availability.DEAD : Availability.UNREACHABLE;
             case DEAD -> Availability.DEAD;
         };
         return new NodeInfo(
