@@ -24,6 +24,7 @@ import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.watch.Subscriptions;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
+import io.murmuration.core.client.Crowd;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Failure;
 import io.murmuration.core.client.Request;
@@ -147,7 +148,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         this.completions = new CompletionDispatcher(CompletionDispatcher.threads(context.getSystem()));
         ClientSettings known = new ClientSettings(
                 group, node, settings.founders(), settings.electionTimeout(), settings.gatewayBytesMax());
-        this.client = new Client(known.among(BusyGroups.of(context.getSystem())), new SecureRandom());
+        ActorRef<GatewayMessage> self = context.getSelf();
+        Crowd crowd = BusyGroups.of(context.getSystem()).member(() -> self.tell(new GatewayMessage.Flush()));
+        this.client = new Client(known.among(crowd), new SecureRandom());
         client.recovering(evaluator != null);
         this.usage = evaluator == null
                 ? new UsageReporter(parent::tell, settings.electionTimeout().toNanos(), System.nanoTime())

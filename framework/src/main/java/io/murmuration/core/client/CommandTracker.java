@@ -354,6 +354,10 @@ final class CommandTracker {
         if (command.sessionEnded != null && search.known()) {
             return new Effect.Fail(request.number(), Failure.SESSION_ENDED, command.sessionEnded);
         }
+        if (search.known() && inFlight.isBehindOtherGroups()) {
+            String sentence = ErrorMessages.behindOtherGroups(group, request, now);
+            return new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, settings.retryAfter(0));
+        }
         String sentence = search.known() && !inFlight.isEmpty()
                 ? ErrorMessages.behindOthers(group, request, search, now)
                 : ErrorMessages.noLeader(group, request, search, now);

@@ -13,6 +13,17 @@ public interface Crowd {
     /** {@return whether a group with commands in flight should hold further ones back, to batch them} */
     boolean isDense();
 
+    /**
+     * Asks whether a group without commands in flight may send. If not, its Gateway is flushed within a bounded time,
+     * and the answer is then yes.
+     *
+     * @param commands how many commands are waiting
+     * @return whether to send them now
+     */
+    default boolean admits(int commands) {
+        return true;
+    }
+
     /** Called when a group starts to have commands in flight. */
     default void join() {}
 

@@ -101,6 +101,15 @@ final class ErrorMessages {
                 search.node());
     }
 
+    static String behindOtherGroups(String group, Request request, long now) {
+        return String.format(
+                Locale.ROOT,
+                "A command of group %s waited %,d ms behind the commands of this node's other groups; nothing took"
+                        + " effect. Retry with a longer timeout or fewer concurrent commands.",
+                group,
+                millis(now - request.askedAt()));
+    }
+
     static String notJoined(String group, Request request, long now, String why) {
         return String.format(
                 Locale.ROOT,

@@ -25,6 +25,7 @@ final class SendWindow {
     private final DeadlineQueue<Batch> retries = new DeadlineQueue<>();
 
     private final Crowd crowd;
+    private boolean awaitsTurn;
     private int count;
     private long bytes;
     /** The latest message that got a reply, or 0, and the time of that reply. */
@@ -51,13 +52,24 @@ final class SendWindow {
 
     /**
      * Whether unsent commands wait for those in flight, to be sent together (as in Nagle's algorithm, RFC 896). Those
-     * are eventually answered or time out, so this needs no timer.
+     * are eventually answered or time out, so this needs no timer. With none in flight, they wait for the group's turn.
      */
     boolean holdsBack(CommandBacklog open) {
-        return !isEmpty()
-                && open.size() - count < GATHERED_MAX
+        return open.size() - count < GATHERED_MAX
                 && open.bytes() - bytes < CommandTracker.BATCH_BYTES_MAX
-                && crowd.isDense();
+                && (isEmpty() ? awaitsTurn(open) : crowd.isDense());
+    }
+
+    /** A retry neither waits nor counts, so that groups without a quorum do not keep taking the others' turns. */
+    private boolean awaitsTurn(CommandBacklog open) {
+        PendingCommand oldest = open.oldest();
+        awaitsTurn = oldest != null && oldest.session == 0 && !crowd.admits(open.size());
+        return awaitsTurn;
+    }
+
+    /** Whether unsent commands wait for those of other groups. */
+    boolean isBehindOtherGroups() {
+        return awaitsTurn;
     }
 
     /** Whether commands of this size fit into the window. */
@@ -84,6 +96,7 @@ final class SendWindow {
             bytes += command.command.size();
         }
         if (count == 0) {
+            awaitsTurn = false;
             crowd.join();
         }
         count += commands.size();

@@ -5,16 +5,113 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.core.client.Crowd;
 import io.murmuration.core.model.ClientRpc.Propose;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.Test;
 
 class BusyGroupsTest {
+    private static final int HALF = BusyGroups.WINDOW / 2;
+
+    private final Deque<Runnable> timers = new ArrayDeque<>();
+    private final List<String> flushed = new ArrayList<>();
+    private BusyGroups node = new BusyGroups(2, timers::add);
+
+    @Test
+    void noGroupWaitsWhileFewGroupsOrFewCommandsAreInFlight() {
+        sending("a", BusyGroups.WINDOW);
+        assertThat(member("b").admits(1)).isTrue();
+
+        node = new BusyGroups(2, timers::add);
+        IntStream.range(0, BusyGroups.WINDOW).forEach(i -> sending("g" + i, 1));
+
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void groupsTakeTurnsInTheOrderInWhichTheyAsked() {
+        Crowd a = sending("a", HALF);
+        Crowd b = sending("b", HALF);
+        Crowd c = waiting("c", 1);
+        waiting("d", HALF);
+        assertThat(c.admits(HALF)).as("it has gathered more").isFalse();
+
+        a.leave();
+        assertThat(flushed).containsExactly("c");
+        assertThat(a.admits(1)).isFalse();
+        assertThat(c.admits(HALF)).isTrue();
+
+        b.leave();
+        assertThat(flushed).containsExactly("c", "d");
+    }
+
+    @Test
+    void groupsThatGetNoAnswerStopCountingAfterTwoTicks() {
+        Crowd stuck = sending("a", HALF);
+        sending("b", HALF);
+        waiting("c", 1);
+        timers.remove().run();
+        waiting("d", 1);
+        assertThat(flushed).isEmpty();
+
+        timers.remove().run();
+
+        assertThat(flushed).containsExactly("c", "d");
+        assertThat(timers).isEmpty();
+        stuck.leave();
+        sending("e", BusyGroups.WINDOW - 2);
+        waiting("f", 1);
+    }
+
+    @Test
+    void noGroupWaitsLongerThanTwoTicks() {
+        sending("a", HALF);
+        sending("b", HALF);
+        IntStream.range(0, 10).forEach(i -> waiting("g" + i, HALF));
+
+        timers.remove().run();
+        timers.remove().run();
+
+        assertThat(flushed).hasSize(10);
+    }
+
+    @Test
+    void aGroupThatSendsWithoutItsTurnLeavesTheQueue() {
+        Crowd a = sending("a", HALF);
+        sending("b", HALF);
+        waiting("c", 1).join();
+
+        a.leave();
+
+        assertThat(flushed).isEmpty();
+    }
+
+    @Test
+    void aGatewaySendsWhenItsTurnComes() {
+        ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString(BusyGroups.KEY + " = 1"));
+        try {
+            GatewayFixture fixture = new GatewayFixture(kit, new GatewayFixture.TextCodec()).inSession();
+            node = BusyGroups.of(kit.system());
+            sending("stuck", BusyGroups.WINDOW);
+
+            var unused = fixture.replica.ask(new GatewayFixture.Add(1));
+
+            assertThat(fixture.next("n2", Propose.class).proposals()).hasSize(1);
+        } finally {
+            kit.shutdownTestKit();
+        }
+    }
+
     @Test
     void countsTheGatewaysOfOneNodeUntilTheyStop() {
         ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString(BusyGroups.KEY + " = 2"));
         try {
-            BusyGroups groups = BusyGroups.of(kit.system());
+            Crowd groups = BusyGroups.of(kit.system()).member(() -> {});
 
             GatewayFixture first = busy(kit);
             assertThat(groups.isDense()).isFalse();
@@ -30,17 +127,33 @@ class BusyGroupsTest {
 
     @Test
     void zeroMeansNever() {
-        BusyGroups groups = new BusyGroups(0);
+        node = new BusyGroups(0, timers::add);
 
-        groups.join();
-
-        assertThat(groups.isDense()).isFalse();
+        assertThat(sending("a", BusyGroups.WINDOW).isDense()).isFalse();
+        assertThat(member("b").admits(1)).isTrue();
     }
 
     @Test
     void refusesANegativeNumber() {
-        assertThatThrownBy(() -> new BusyGroups(-1))
+        assertThatThrownBy(() -> new BusyGroups(-1, timers::add))
                 .hasMessageContainingAll(BusyGroups.KEY, "-1", "0 to disable" + " gathering");
+    }
+
+    private Crowd member(String name) {
+        return node.member(() -> flushed.add(name));
+    }
+
+    private Crowd sending(String name, int commands) {
+        Crowd member = member(name);
+        assertThat(member.admits(commands)).isTrue();
+        member.join();
+        return member;
+    }
+
+    private Crowd waiting(String name, int commands) {
+        Crowd member = member(name);
+        assertThat(member.admits(commands)).isFalse();
+        return member;
     }
 
     private static GatewayFixture busy(ActorTestKit kit) {

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.model.ClientRpc.Propose;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import java.time.Duration;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A client among many busy ones, with sequence number 2 in flight. */
@@ -18,11 +17,17 @@ class CrowdTest {
 
     private final Counting crowd = new Counting();
     private final Driver driver = Driver.inSession(crowd);
-    private Propose first;
+    private final Propose first;
 
     private static final class Counting implements Crowd {
         boolean dense = true;
+        boolean admits = true;
         int joined;
+
+        @Override
+        public boolean admits(int commands) {
+            return admits;
+        }
 
         @Override
         public boolean isDense() {
@@ -40,8 +45,7 @@ class CrowdTest {
         }
     }
 
-    @BeforeEach
-    void theFirstLeavesAtOnce() {
+    CrowdTest() {
         driver.ask(LONG);
         first = driver.sent(Propose.class);
     }
@@ -55,6 +59,54 @@ class CrowdTest {
         driver.outcome("n2", first, 2);
 
         assertThat(serials(driver.sent(Propose.class))).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void commandsGatherUntilTheirGroupHasItsTurn() {
+        crowd.admits = false;
+        driver.ask(LONG);
+        driver.outcome("n2", first, 2);
+        driver.ask(LONG);
+        assertThat(driver.targets()).isEmpty();
+
+        crowd.admits = true;
+        driver.did(driver.client.flush(driver.now));
+
+        assertThat(serials(driver.sent(Propose.class))).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void aFullBatchNeedsNoTurn() {
+        crowd.admits = false;
+        driver.outcome("n2", first, 2);
+
+        for (int i = 0; i < SendWindow.GATHERED_MAX; i++) {
+            driver.ask(LONG);
+        }
+
+        assertThat(driver.sent(Propose.class).proposals()).hasSize(SendWindow.GATHERED_MAX);
+    }
+
+    @Test
+    void aRetryNeedsNoTurn() {
+        crowd.admits = false;
+
+        driver.pass(T.multipliedBy(2));
+
+        assertThat(serials(driver.sent(Propose.class))).containsExactly(2L);
+    }
+
+    @Test
+    void aCommandThatTimesOutBeforeItsTurnIsReportedAsOverloaded() {
+        crowd.admits = false;
+        driver.outcome("n2", first, 2);
+        driver.ask(millis(100));
+
+        driver.pass(millis(100));
+
+        Effect.Fail failed = driver.failed();
+        assertThat(failed.failure()).isEqualTo(Failure.OVERLOADED);
+        assertThat(failed.sentence()).contains("100 ms behind the commands of this node's other groups");
     }
 
     @Test

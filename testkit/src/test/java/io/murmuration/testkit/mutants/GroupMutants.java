@@ -7,6 +7,8 @@ final class GroupMutants {
     private static final String HEARTBEATS = "core/election/Heartbeats.java";
     private static final String REPLICA = "actor/driver/ReplicaId.java";
     private static final String HOST = "testkit/sim/node/SimHost.java";
+    private static final String WINDOW = "core/client/SendWindow.java";
+    private static final String CROWD_TEST = "io.murmuration.core.client.CrowdTest#";
     private static final int GROUPS = 3;
 
     private GroupMutants() {}
@@ -72,5 +74,15 @@ final class GroupMutants {
                                 "for (SimNode node : nodes.subList(0, 1)) { if (node.disk().syncing()) {")
                         .amongGroups(GROUPS)
                         .caughtBy("LIVENESS"));
+    }
+
+    static List<Mutant> batching() {
+        return List.of(
+                Mutant.of("retries take turns", "group isolation", "groups without a quorum delay all others")
+                        .patch(WINDOW, "oldest != null && oldest.session == 0", "oldest != null")
+                        .caughtByUnitTest(CROWD_TEST + "aRetryNeedsNoTurn"),
+                Mutant.of("turns ignored", "command batching", "busy groups send small batches")
+                        .patch(WINDOW, "isEmpty() ? awaitsTurn(open)", "isEmpty() ? false")
+                        .caughtByUnitTest(CROWD_TEST + "commandsGatherUntilTheirGroupHasItsTurn"));
     }
 }

@@ -38,6 +38,7 @@ final class Mutants {
         all.addAll(ImageMutants.agreement());
         all.addAll(OtherMutants.gateway());
         all.addAll(GroupMutants.among());
+        all.addAll(GroupMutants.batching());
         all.addAll(DozeMutants.dozing());
         all.addAll(DepartureMutants.gone());
         all.addAll(UpgradeMutants.activation());

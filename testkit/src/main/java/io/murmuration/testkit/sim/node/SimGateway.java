@@ -6,6 +6,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.ClientDriver;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
+import io.murmuration.core.client.Crowd;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Failure;
 import io.murmuration.core.client.Request;
@@ -36,12 +37,36 @@ final class SimGateway extends SimActor implements ClientDriver.Host {
                 group.electionTimeout(),
                 limits.gatewayBytesMax(),
                 limits.machine().sessions().idle(),
-                // In three seconds out of four, behave like a production node with many busy groups.
-                () -> node.host().several() && Math.floorMod(node.nanos() / FaultProfile.SECOND, 4) != 0);
+                new OtherGroups(node));
         this.core = new Client(settings, random);
         this.driver = new ClientDriver(group.name(), node.name(), core, this);
         this.codec = group.codec();
         this.verifier = new SimVerifier(this, driver::groupId);
+    }
+
+    /** In three seconds out of four, behaves like a production node with many busy groups. */
+    private final class OtherGroups implements Crowd {
+        private final SimNode home;
+        private boolean waits;
+
+        OtherGroups(SimNode home) {
+            this.home = home;
+        }
+
+        @Override
+        public boolean isDense() {
+            return home.host().several() && Math.floorMod(home.nanos() / FaultProfile.SECOND, 4) != 0;
+        }
+
+        /** The group's turn comes after the messages that are waiting. */
+        @Override
+        public boolean admits(int commands) {
+            waits = !waits && isDense();
+            if (waits) {
+                flushSoon();
+            }
+            return !waits;
+        }
     }
 
     void receive(Object message) {
