@@ -61,6 +61,11 @@ final class CounterCluster implements AutoCloseable {
 
     /** Creates a cluster whose nodes run another program. */
     CounterCluster(Setup setup, Class<?> main) {
+        this(setup, setup.nodes(), main, CounterClient.class);
+    }
+
+    /** Creates a cluster in which only the first {@code members} nodes are initial members. */
+    CounterCluster(Setup setup, int members, Class<?> main, Class<?> clientMain) {
         cluster = JvmCluster.createIn(setup.folder());
         cluster.options(setup.jvm().toArray(String[]::new));
         this.setup = setup;
@@ -72,11 +77,11 @@ final class CounterCluster implements AutoCloseable {
             addresses.add("n" + i + "=127.0.0.1:" + ports.get(i));
         }
         for (String name : names) {
-            nodes.add(cluster.node(name, main, options(name, names, addresses, setup)));
+            nodes.add(cluster.node(name, main, options(name, names.subList(0, members), addresses, setup)));
         }
         if (setup.client()) {
             addresses.add(CLIENT + "=127.0.0.1:" + ports.get(0));
-            client = cluster.node(CLIENT, CounterClient.class, options(CLIENT, names, addresses, setup));
+            client = cluster.node(CLIENT, clientMain, options(CLIENT, names.subList(0, members), addresses, setup));
         } else {
             client = null;
         }
@@ -92,7 +97,7 @@ final class CounterCluster implements AutoCloseable {
                 String.join(",", addresses),
                 "--data-dir",
                 cluster.folder(name).toString(),
-                "-Dmurmuration.bootstrap.storage=" + (members.contains(name) ? "on" : "off"),
+                "-Dmurmuration.bootstrap.storage=" + (name.equals(CLIENT) ? "off" : "on"),
                 "-Dmurmuration.bootstrap.management=off",
                 "-D" + CounterLoad.GROUPS + "=" + setup.groups()));
         setup.settings().forEach((key, value) -> options.add("-D" + key + "=" + value));

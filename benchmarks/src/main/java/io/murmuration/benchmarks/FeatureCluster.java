@@ -40,7 +40,7 @@ final class FeatureCluster {
         return all;
     }
 
-    private static long number(JvmNode node, String request) throws Exception {
+    static long number(JvmNode node, String request) throws Exception {
         String answer = node.ask(request).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         check(!answer.startsWith("!"), node.name() + " failed at \"" + request + "\": " + answer);
         return Long.parseLong(answer);
