@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.compatibility.consumer.programs.EmbeddedProgram;
 import io.murmuration.compatibility.consumer.programs.JournalProgram;
 import io.murmuration.compatibility.consumer.programs.NodeProgram;
+import io.murmuration.compatibility.consumer.programs.ShardedProgram;
 import io.murmuration.compatibility.consumer.programs.TestkitProgram;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.io.File;
@@ -46,6 +47,7 @@ final class ArtifactsIT {
         return Stream.of(
                 Arguments.of("framework", EmbeddedProgram.class),
                 Arguments.of("persistence", JournalProgram.class),
+                Arguments.of("sharding", ShardedProgram.class),
                 Arguments.of("cluster-bootstrap", NodeProgram.class),
                 Arguments.of("testkit", TestkitProgram.class));
     }

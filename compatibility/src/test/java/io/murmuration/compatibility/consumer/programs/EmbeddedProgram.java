@@ -41,7 +41,7 @@ public final class EmbeddedProgram {
         return sum;
     }
 
-    private static Config onLoopback(int n, String[] ports) {
+    static Config onLoopback(int n, String[] ports) {
         return ConfigFactory.parseString("""
                 murmuration { node = n%1$d, data-dir = n%1$d }
                 murmuration.addresses { n1 = "127.0.0.1:%3$s", n2 = "127.0.0.1:%4$s", n3 = "127.0.0.1:%5$s" }
