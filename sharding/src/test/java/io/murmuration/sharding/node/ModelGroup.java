@@ -107,7 +107,8 @@ final class ModelGroup {
 
     boolean erase(String node, boolean force) {
         Disk disk = Objects.requireNonNull(disks.get(node));
-        if (!force && disk.last > 0 && disk.config.has(node, disk.incarnation)) {
+        // A replica knows that it was removed only once that configuration is committed.
+        if (!force && disk.last > 0 && (disk.config.has(node, disk.incarnation) || disk.commit < disk.last)) {
             return false;
         }
         assertThat(config.votes(node, disk.incarnation) || (pending != null && pending.votes(node, disk.incarnation)))
