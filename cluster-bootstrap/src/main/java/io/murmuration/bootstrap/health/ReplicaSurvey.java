@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.Patterns;
 
@@ -49,11 +48,12 @@ public final class ReplicaSurvey<T> {
         HealthRules rules = HealthRules.of(system);
         return all(replicas.stream().map(replica -> answer(rules, replica)).toList())
                 .thenCompose(answers -> {
-                    boolean settled = rules.services().isEmpty()
-                            || System.nanoTime() - began > FIRST_LOOK_MAX.toNanos()
-                            || answers.stream().map(Answer::value).allMatch(healthy);
-                    return settled
-                            ? CompletableFuture.completedStage(answers)
+                    if (rules.services().isEmpty()
+                            || answers.stream().map(Answer::value).allMatch(healthy)) {
+                        return CompletableFuture.completedStage(answers);
+                    }
+                    return System.nanoTime() - began > FIRST_LOOK_MAX.toNanos()
+                            ? CompletableFuture.completedStage(stillRunning(answers))
                             : Patterns.after(SECOND_LOOK_AFTER, system, () -> secondLook(answers));
                 })
                 .thenApply(answers -> answers.stream().map(Answer::value).toList());
@@ -61,13 +61,19 @@ public final class ReplicaSurvey<T> {
 
     private CompletionStage<List<Answer<T>>> secondLook(List<Answer<T>> first) {
         HealthRules rules = HealthRules.of(system);
-        Set<Replica<?>> running = Murmuration.get(system).replicas().stream().collect(Collectors.toSet());
-        return all(first.stream()
-                .filter(answer -> running.contains(answer.replica()))
+        return all(stillRunning(first).stream()
                 .map(answer -> healthy.test(answer.value())
                         ? CompletableFuture.completedStage(answer)
                         : answer(rules, answer.replica()))
                 .toList());
+    }
+
+    /** A replica that stops while it is being asked never answers, and so appears to have stalled. */
+    private List<Answer<T>> stillRunning(List<Answer<T>> answers) {
+        Set<Replica<?>> running = Set.copyOf(Murmuration.get(system).replicas());
+        return answers.stream()
+                .filter(answer -> running.contains(answer.replica()))
+                .toList();
     }
 
     private CompletionStage<Answer<T>> answer(HealthRules rules, Replica<?> replica) {
