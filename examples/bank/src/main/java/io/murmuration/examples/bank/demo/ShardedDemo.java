@@ -56,7 +56,7 @@ public final class ShardedDemo {
         this.operator = new Operator(fleet);
         this.client = new BankClient(fleet.urls(), ATTEMPT_TIMEOUT);
         this.traffic = new Traffic(client);
-        this.stepWithin = Duration.ofMinutes(3).plusSeconds(5L * fleet.shards());
+        this.stepWithin = Duration.ofMinutes(5).plusSeconds(5L * fleet.shards());
     }
 
     /**
