@@ -48,7 +48,7 @@ record Pauses(List<Lease> recent) {
 
     /**
      * One pause. It expires by whichever clock gets there first: elapsed time lags in an idle shard, and log time
-     * stands still after a leader's clock was ahead.
+     * stalls after a leader's clock was ahead.
      */
     record Lease(UUID id, UUID group, UUID start, long round, long untilTime, long untilElapsed, Phase phase) {
         Phase phaseAt(Meta meta) {
