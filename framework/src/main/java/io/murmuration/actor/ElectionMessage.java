@@ -70,10 +70,10 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
      *
      * @param last the last entry of the log
      * @param commit the commit index
-     * @param durable the index up to which the log is on disk
+     * @param writing whether an entry or any other record is waiting for the disk
      * @param written the sequence number of the last write of any kind that the Store has acknowledged
      */
-    record LogPulse(EntryId last, long commit, long durable, long written) implements Local {}
+    record LogPulse(EntryId last, long commit, boolean writing, long written) implements Local {}
 
     /**
      * A step of a leadership transfer, from Log.

@@ -138,7 +138,7 @@ public class HeartbeatBenchmark {
             } else if (effect instanceof Effect.Fence fence) {
                 add(node, election.fenced(fence.term(), fence.attempt(), LAST, MEMBERS, true, now));
             } else if (effect instanceof Effect.AskLogPulse) {
-                add(node, election.logPulse(LAST, LAST.index(), LAST.index(), 1, now));
+                add(node, election.logPulse(LAST, LAST.index(), false, 1, now));
             } else if (effect instanceof Effect.AskMachinePulse) {
                 add(node, election.machinePulse(LAST.index(), now));
             } else if (effect instanceof Effect.Drain) {

@@ -104,7 +104,7 @@ public final class ElectionDriver implements Effect.Port {
         } else if (message instanceof ElectionMessage.SteppedDown m) {
             return core.steppedDown(m.term(), now);
         } else if (message instanceof ElectionMessage.LogPulse m) {
-            return core.logPulse(m.last(), m.commit(), m.durable(), m.written(), now);
+            return core.logPulse(m.last(), m.commit(), m.writing(), m.written(), now);
         } else if (message instanceof ElectionMessage.MachinePulse m) {
             return core.machinePulse(m.applied(), now);
         } else if (message instanceof ElectionMessage.HandOver m) {

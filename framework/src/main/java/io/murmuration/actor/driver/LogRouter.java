@@ -127,7 +127,7 @@ final class LogRouter implements Port {
     @Override
     public void logPulse(Effect.LogPulse effect) {
         host.toElection(
-                new ElectionMessage.LogPulse(effect.last(), effect.commit(), effect.durable(), effect.written()));
+                new ElectionMessage.LogPulse(effect.last(), effect.commit(), effect.writing(), effect.written()));
     }
 
     @Override

@@ -178,13 +178,13 @@ public final class Election {
      *
      * @param last the end of the log
      * @param commit the commit index
-     * @param durable the index up to which the log is on disk
+     * @param writing whether an entry or any other record is waiting for the disk
      * @param written the sequence number of the last write of any kind that the Store has acknowledged
      * @param now the monotonic clock in nanoseconds
      * @return the effects
      */
-    public List<Effect> logPulse(EntryId last, long commit, long durable, long written, long now) {
-        state.stalls.logAnswered(last, commit, durable, written, now);
+    public List<Effect> logPulse(EntryId last, long commit, boolean writing, long written, long now) {
+        state.stalls.logAnswered(last, commit, writing, written, now);
         roles.pulsed(now);
         return state.take();
     }

@@ -75,14 +75,13 @@ final class StallDetector {
         return asks(machine, now);
     }
 
-    void logAnswered(EntryId end, long committed, long durable, long written, long now) {
+    void logAnswered(EntryId end, long committed, boolean writing, long written, long now) {
         discountGap(now);
         log.unanswered = false;
         log.answered = true;
         last = end;
         commit = committed;
-        // Any completed write shows progress, even one without entries: their writes are queued after it.
-        disk.at(now, written, end.index() > durable);
+        disk.at(now, written, writing);
         fold.at(now, applied, commit > applied);
         majority.at(now, commit, end.index() > commit);
     }

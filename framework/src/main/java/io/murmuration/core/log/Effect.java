@@ -165,10 +165,10 @@ public sealed interface Effect {
      *
      * @param last the end of the log
      * @param commit the commit index
-     * @param durable the index up to which the log is on this node's disk
+     * @param writing whether an entry or any other record is waiting for this node's disk
      * @param written the sequence number of the last completed write of any kind
      */
-    record LogPulse(EntryId last, long commit, long durable, long written) implements Effect {
+    record LogPulse(EntryId last, long commit, boolean writing, long written) implements Effect {
         @Override
         public void to(Port port) {
             port.logPulse(this);

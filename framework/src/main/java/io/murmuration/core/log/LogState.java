@@ -181,7 +181,8 @@ final class LogState {
 
     /** Reports the Log's position to Election, as a sign of health. */
     void pulse() {
-        emit(new Effect.LogPulse(tail.last(), commit, durability.durable(), durability.answered()));
+        boolean writing = !durability.isIdle() || tail.last().index() > durability.durable();
+        emit(new Effect.LogPulse(tail.last(), commit, writing, durability.answered()));
     }
 
     void emit(Effect effect) {

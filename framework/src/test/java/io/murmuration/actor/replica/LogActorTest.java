@@ -232,7 +232,7 @@ class LogActorTest {
                                         "setting:murmuration.lease-reads=off"))));
         assertThat(otherLog.receiveMessage()).isEqualTo(from(SELF, new LogRpc.Matched(3, 8, 1)));
         log.tell(new LogMessage.Pulse());
-        election.expectMessage(new ElectionMessage.LogPulse(new EntryId(1, 3), 0, 1, write.sequence()));
+        election.expectMessage(new ElectionMessage.LogPulse(new EntryId(1, 3), 0, false, write.sequence()));
     }
 
     @Test
@@ -243,7 +243,7 @@ class LogActorTest {
         log.tell(new Wire(null, OTHER, new LogRpc.Outdated(9, 1)));
         log.tell(new LogMessage.Pulse());
 
-        election.expectMessage(new ElectionMessage.LogPulse(EntryId.NONE, 0, 0, 0));
+        election.expectMessage(new ElectionMessage.LogPulse(EntryId.NONE, 0, false, 0));
     }
 
     @Test

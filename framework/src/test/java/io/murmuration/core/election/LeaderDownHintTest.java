@@ -247,7 +247,7 @@ final class LeaderDownHintTest {
     @Test
     void whoDozesWakesAndStandsAndALeaderThatLivesIsToldSo() {
         Rig rig = Rig.following(THREE, 1, END, new ElectionSettings(T, 0, OptionalInt.empty(), true));
-        rig.election.logPulse(END, END.index(), END.index(), END.index(), rig.now);
+        rig.election.logPulse(END, END.index(), false, END.index(), rig.now);
         rig.election.machinePulse(END.index(), rig.now);
         List<Effect> asleep = rig.receivesAndSettles(N2, new Heartbeat(1, 2, true));
         assertThat(asleep).contains(new Effect.Doze(List.of("n2")));

@@ -330,7 +330,7 @@ final class ModelNode implements Effect.Port {
                         () -> perform(election.logPulse(
                                 log.last(),
                                 log.last().index(),
-                                log.last().index(),
+                                false,
                                 log.last().index(),
                                 model.now))));
     }

@@ -50,7 +50,7 @@ final class TransferCoordinatorTest {
 
     private static Consumer<Election> pulses(Rig of, EntryId last, long commit, long durable, long applied) {
         return election -> {
-            election.logPulse(last, commit, durable, durable, of.now);
+            election.logPulse(last, commit, last.index() > durable, durable, of.now);
             election.machinePulse(applied, of.now);
         };
     }
@@ -234,7 +234,7 @@ final class TransferCoordinatorTest {
     void machineThatAnswersNoPulseIsStalledToo() {
         Beats hung = beats.pass(
                 T.multipliedBy(5),
-                election -> election.logPulse(END, 9, 9, 9, rig.now),
+                election -> election.logPulse(END, 9, false, 9, rig.now),
                 new Says(N2, END, 7, true, 0),
                 N3_SHORT);
 
@@ -311,14 +311,14 @@ final class TransferCoordinatorTest {
     void followerWhoseDiskHangsSaysThatItIsIll() {
         Rig follower = Rig.following(THREE, 3, END);
         for (int round = 2; round <= 10; round++) {
-            follower.election.logPulse(END, 5, 6, 6, follower.now);
+            follower.election.logPulse(END, 5, true, 6, follower.now);
             follower.election.machinePulse(5, follower.now);
             follower.passes(T.dividedBy(2));
             follower.receives(N2, new Heartbeat(3, round));
         }
 
         List<Effect> ill = follower.receives(N2, new Heartbeat(3, 11));
-        follower.election.logPulse(END, 5, 7, 7, follower.now);
+        follower.election.logPulse(END, 5, true, 7, follower.now);
         List<Effect> again = follower.receives(N2, new Heartbeat(3, 12));
 
         assertThat(healthy(ill)).containsExactly(false);

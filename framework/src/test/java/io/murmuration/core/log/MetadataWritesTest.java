@@ -56,6 +56,18 @@ class MetadataWritesTest {
     }
 
     @Test
+    void aHealthProbeReportsTheWriteUntilItCompletes() {
+        command(1, 0);
+        assertThat(one(log.pulse(), Effect.LogPulse.class).writing()).isFalse();
+
+        long write = one(log.wake(T), Effect.Write.class).sequence();
+        assertThat(one(log.pulse(), Effect.LogPulse.class).writing()).isTrue();
+
+        log.written(write, T);
+        assertThat(one(log.pulse(), Effect.LogPulse.class).writing()).isFalse();
+    }
+
+    @Test
     void aStopWritesItAtOnce() {
         command(1, 0);
 

@@ -15,6 +15,10 @@ final class StallMutants {
                         .patch(DETECTOR, "return disk.longerThan(STALL_TIMEOUTS * timeout, now);", "return false;")
                         .inWorldsWith("STALLED_DISK")
                         .caughtBy("PROMPT_RESIGNATION"),
+                Mutant.of("stalled metadata write ignored", "stalls", "an idle leader that cannot write stays leader")
+                        .patch("core/log/LogState.java", "writing = !durability.isIdle() || ", "writing = ")
+                        .caughtByUnitTest("io.murmuration.core.log.MetadataWritesTest"
+                                + "#aHealthProbeReportsTheWriteUntilItCompletes"),
                 Mutant.of("hung fold not detected", "stalls", "a leader that cannot reply stays leader")
                         .patch(
                                 DETECTOR,

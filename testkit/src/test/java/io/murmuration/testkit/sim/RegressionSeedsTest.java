@@ -49,6 +49,12 @@ final class RegressionSeedsTest {
         recovers(CLUSTER.seed(seed));
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {970016396, 970020789})
+    void anIdleLeaderResignsWhenItsCommitRecordStalls(long seed) {
+        recovers(CLUSTER.seed(seed));
+    }
+
     private static void recovers(SimulatedCluster<?> cluster) {
         assertThat(cluster.run(Registers::next).answered()).isPositive();
     }
