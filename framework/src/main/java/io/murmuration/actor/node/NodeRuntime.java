@@ -7,6 +7,7 @@ import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
 import io.murmuration.RemoteClient;
 import io.murmuration.Replica;
+import io.murmuration.actor.cbor.Mutability;
 import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.actor.codec.GroupCodec;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
@@ -28,6 +29,7 @@ import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.replica.NodeMemoryBudget;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.Codec;
+import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.Collection;
@@ -176,6 +178,20 @@ public final class NodeRuntime {
             codecs.put(group.machine().origin(), codec);
         }
         return codec;
+    }
+
+    /** Returns an immutable command itself, and copies any other with the group's codec. */
+    @SuppressWarnings("unchecked") // a copy has the class of its original
+    public <R> Command<R> copyIfMutable(Group<?> group, Command<R> command) {
+        try {
+            return Mutability.isConstant(command)
+                    ? command
+                    : (Command<R>) checked(group).copy(command);
+        } catch (Codec.CodecException unencodable) {
+            throw new IllegalArgumentException(
+                    "Command " + command.getClass().getSimpleName() + " cannot be logged: " + unencodable.getMessage(),
+                    unencodable);
+        }
     }
 
     /**
