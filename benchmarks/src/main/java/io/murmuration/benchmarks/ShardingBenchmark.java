@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Measures sharded services. One runs on three nodes, and an equal one grows to six in the same processes. */
+/** Measures sharded services. Each measurement has a cluster of its own. */
 @Command(
         name = "run sharding",
         mixinStandardHelpOptions = true,
@@ -30,14 +30,25 @@ import picocli.CommandLine.Spec;
 final class ShardingBenchmark implements Callable<Integer> {
     private static final String THREE = "three";
     private static final String SIX = "six";
+    private static final String SMALL = "small";
     private static final String MANY = "many";
     private static final int OPEN = 1_024;
-    private static final int SLICE_MILLIS = 500;
+    private static final int SLICE_MILLIS = 200;
     private static final int WINDOW_MILLIS = 2_000;
     private static final int IDLE_SECONDS = 20;
 
+    /** The measurements. */
+    enum Part {
+        ROUTING,
+        GROWTH,
+        IDLE
+    }
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
+
+    @Option(names = "--only", split = ",", description = "The measurements to run.")
+    private List<Part> parts = List.of(Part.values());
 
     @Option(names = "--shards", description = "The shards of each service under load.")
     private int shards = 12;
@@ -48,14 +59,14 @@ final class ShardingBenchmark implements Callable<Integer> {
     @Option(names = "--rate", description = "Commands per second while three and six nodes are compared.")
     private int rate = 1_000;
 
-    @Option(names = "--idle-shards", description = "The shards of the service that measures their cost; 0 skips it.")
+    @Option(names = "--idle-shards", description = "The shards of the service that measures their cost.")
     private int idleShards = 300;
 
-    @Option(names = "--warm-up", description = "Seconds of mixed load before the first window.")
-    private int warmUp = 180;
+    @Option(names = "--warm-up", description = "Seconds of load, or of idling, before each measurement.")
+    private int warmUp = 150;
 
-    @Option(names = "--repeat", description = "Rounds of each comparison; five times as many for routing.")
-    private int repeat = 9;
+    @Option(names = "--repeat", description = "Rounds of each comparison; 20 times as many for routing.")
+    private int repeat = 15;
 
     @Mixin
     private ClusterOptions options = new ClusterOptions();
@@ -67,27 +78,46 @@ final class ShardingBenchmark implements Callable<Integer> {
     }
 
     static int run(PrintWriter out, String... arguments) {
-        return new CommandLine(new ShardingBenchmark()).setOut(out).execute(arguments);
+        return new CommandLine(new ShardingBenchmark())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setOut(out)
+                .execute(arguments);
     }
 
     @Override
     public Integer call() throws Exception {
-        if (shards < 2 || keys < 1 || rate < 1 || repeat < 1 || idleShards < 0) {
+        if (shards < 2 || keys < 1 || rate < 1 || repeat < 1 || idleShards < 1) {
             throw new ParameterException(
-                    spec.commandLine(), "--keys, --rate and --repeat must be positive, and --shards at least 2.");
+                    spec.commandLine(),
+                    "--keys, --rate, --repeat and --idle-shards must be positive, and --shards at least 2.");
         }
+        PrintWriter out = spec.commandLine().getOut();
+        for (Part part : parts) {
+            try (CounterCluster cluster = cluster(part == Part.GROWTH ? 6 : 3)) {
+                cluster.run(() -> {
+                    switch (part) {
+                        case ROUTING -> routing(cluster, out);
+                        case GROWTH -> growth(cluster, out);
+                        case IDLE -> costPerShard(cluster, out);
+                    }
+                });
+            }
+        }
+        out.println("All checks passed.");
+        return 0;
+    }
+
+    private CounterCluster cluster(int nodes) throws Exception {
         // The full collections that measure the heap must not cause an election.
         CounterCluster.Setup given =
                 options.setup(List.of("-Xms1g", "-Xmx1g"), Map.of("murmuration.election-timeout", "2s"));
         CounterCluster.Setup setup =
-                new CounterCluster.Setup(6, 1, true, given.folder(), given.jvm(), given.settings());
-        try (CounterCluster cluster = new CounterCluster(setup, 3, ShardingNode.class, ShardingNode.class)) {
-            cluster.run(() -> measure(cluster, spec.commandLine().getOut()));
-        }
-        return 0;
+                new CounterCluster.Setup(nodes, 1, true, given.folder(), given.jvm(), given.settings());
+        return new CounterCluster(setup, 3, ShardingNode.class, ShardingNode.class);
     }
 
-    private void measure(CounterCluster cluster, PrintWriter out) throws Exception {
+    /** One service runs on three nodes, and an equal one grows to six in the same processes. */
+    private void growth(CounterCluster cluster, PrintWriter out) throws Exception {
         List<JvmNode> six = cluster.nodes();
         List<JvmNode> three = six.subList(0, 3);
         host(cluster, three, THREE, shards, 3);
@@ -102,29 +132,40 @@ final class ShardingBenchmark implements Callable<Integer> {
                 heapOfSix,
                 heapOfThree,
                 (double) heapOfSix / heapOfThree);
-        JvmNode caller = three.get(0);
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUp);
-        while (System.nanoTime() < end) {
-            window(cluster, caller, "routed", THREE, OPEN, SLICE_MILLIS, three);
-            window(cluster, caller, "direct", THREE, OPEN, SLICE_MILLIS, three);
-            window(cluster, cluster.client(), "at-rate", SIX, rate, WINDOW_MILLIS, six);
+        // The fixed rate alone is too low for the JIT compiler to finish.
+        for (int second = 0; second < warmUp; second += 4) {
+            window(cluster, cluster.client(), "routed", SIX, 64, 2 * WINDOW_MILLIS, six);
         }
-        Pairs.compare(
-                out,
-                "Routed against direct, " + OPEN + " in flight",
-                5 * repeat,
-                () -> window(cluster, caller, "routed", THREE, OPEN, SLICE_MILLIS, three),
-                () -> window(cluster, caller, "direct", THREE, OPEN, SLICE_MILLIS, three));
-        Pairs.compare(
+        compare(
                 out,
                 "CPU per node, six nodes against three",
                 repeat,
                 () -> window(cluster, cluster.client(), "at-rate", SIX, rate, WINDOW_MILLIS, six),
                 () -> window(cluster, cluster.client(), "at-rate", THREE, rate, WINDOW_MILLIS, three));
-        if (idleShards > 0) {
-            costPerShard(cluster, three, out);
+        out.printf(Locale.ROOT, "  An idle node uses %.1f%% of a core.%n", idlePercent(cluster, six.size()));
+    }
+
+    /** Uses a service with few keys, because the snapshots of a large one would hide a small difference. */
+    private void routing(CounterCluster cluster, PrintWriter out) throws Exception {
+        List<JvmNode> three = cluster.nodes();
+        host(cluster, three, SMALL, shards, 3);
+        JvmNode caller = three.get(0);
+        compare(
+                out,
+                "Routed against direct, " + OPEN + " in flight",
+                20 * repeat,
+                () -> window(cluster, caller, "routed", SMALL, OPEN, SLICE_MILLIS, three),
+                () -> window(cluster, caller, "direct", SMALL, OPEN, SLICE_MILLIS, three));
+    }
+
+    private void compare(PrintWriter out, String title, int rounds, Callable<Sample> side, Callable<Sample> base)
+            throws Exception {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUp);
+        while (System.nanoTime() < end) {
+            side.call();
+            base.call();
         }
-        out.println("All checks passed.");
+        Pairs.compare(out, title, rounds, side, base);
     }
 
     /** Starts a service on more nodes, and waits until it is balanced on {@code total}. */
@@ -169,24 +210,27 @@ final class ShardingBenchmark implements Callable<Integer> {
         return new Sample(applied, all.nanos(), meanCpuNanos(before, after, of.size()), all.others());
     }
 
-    private void costPerShard(CounterCluster cluster, List<JvmNode> hosts, PrintWriter out) throws Exception {
+    private void costPerShard(CounterCluster cluster, PrintWriter out) throws Exception {
+        List<JvmNode> hosts = cluster.nodes();
+        // A small service first, so that the figures exclude what any service costs.
+        host(cluster, hosts, SMALL, shards, hosts.size());
+        number(cluster.client(), "sum " + SMALL);
+        TimeUnit.SECONDS.sleep(warmUp / 5);
         List<JvmNode> client = List.of(cluster.client());
-        double idleBefore = idlePercent(cluster, hosts.size());
         long hostHeap = heap(hosts);
         long clientHeap = heap(client);
         long start = System.nanoTime();
         host(cluster, hosts, MANY, idleShards, hosts.size());
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
         number(cluster.client(), "sum " + MANY);
-        TimeUnit.SECONDS.sleep(2 * IDLE_SECONDS);
+        TimeUnit.SECONDS.sleep(warmUp);
         out.printf(
                 Locale.ROOT,
-                "%d empty shards: created and balanced in %d s; an idle node uses %.1f%% of a core, against %.1f%%;"
+                "%d empty shards: created and balanced in %d s; an idle node uses %.1f%% of a core;"
                         + " %,d bytes of heap per replica, and %,d per remote client%n",
                 idleShards,
                 seconds,
                 idlePercent(cluster, hosts.size()),
-                idleBefore,
                 (heap(hosts) - hostHeap) / idleShards,
                 (heap(client) - clientHeap) / idleShards);
     }
