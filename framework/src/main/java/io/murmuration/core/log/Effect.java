@@ -165,10 +165,16 @@ public sealed interface Effect {
      *
      * @param last the end of the log
      * @param commit the commit index
-     * @param writing whether an entry or any other record is waiting for this node's disk
+     * @param durable the index up to which the log is on this node's disk
      * @param written the sequence number of the last completed write of any kind
+     * @param writing whether an entry or any other record is waiting for the disk
      */
-    record LogPulse(EntryId last, long commit, boolean writing, long written) implements Effect {
+    record LogPulse(EntryId last, long commit, long durable, long written, boolean writing) implements Effect {
+        /** Creates the answer of a log that writes only entries. */
+        public LogPulse(EntryId last, long commit, long durable, long written) {
+            this(last, commit, durable, written, last.index() > durable);
+        }
+
         @Override
         public void to(Port port) {
             port.logPulse(this);

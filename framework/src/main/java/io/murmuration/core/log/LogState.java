@@ -182,7 +182,7 @@ final class LogState {
     /** Reports the Log's position to Election, as a sign of health. */
     void pulse() {
         boolean writing = !durability.isIdle() || tail.last().index() > durability.durable();
-        emit(new Effect.LogPulse(tail.last(), commit, writing, durability.answered()));
+        emit(new Effect.LogPulse(tail.last(), commit, durability.durable(), durability.answered(), writing));
     }
 
     void emit(Effect effect) {
