@@ -77,6 +77,18 @@ public final class Murmuration implements Extension {
     }
 
     /**
+     * Returns an encoder for the commands of a group's machine, without starting the group.
+     *
+     * @param group the group
+     * @return the encoder
+     * @throws IllegalArgumentException if the settings are invalid or the types cannot be encoded
+     * @since 0.1.0
+     */
+    public CommandEncoder encoder(Group<?> group) {
+        return node.encoder(group);
+    }
+
+    /**
      * Starts this node's replica of a group. Recovery, bootstrap and election continue in the background, and requests
      * made meanwhile wait until their timeout.
      *

@@ -46,6 +46,7 @@ public final class RequestSubmitter {
     private final RequestInbox inbox;
     private final Set<Class<?>> commands;
     private final Codec codec;
+    private final LogEncoder encoder;
     private final GroupSettings settings;
     private final Executor callerExecutor;
     private volatile @Nullable String stopped;
@@ -73,6 +74,7 @@ public final class RequestSubmitter {
         this.inbox = new RequestInbox(handle.gateway(), settings.gatewayBytesMax());
         this.commands = Set.copyOf(commands);
         this.codec = codec;
+        this.encoder = new LogEncoder(codec);
         this.settings = settings;
         this.callerExecutor = callerExecutor;
         this.featureLevel = handle.featureLevel();
@@ -91,21 +93,21 @@ public final class RequestSubmitter {
         long now = System.nanoTime();
         long nanos = nanos(timeout);
         require(command != null, "The command is null; pass a command object.");
-        Class<?> type = SealedTypes.classOf(command);
+        Class<?> type = command instanceof LogEncoder.Prepared<R> early ? early.type() : SealedTypes.classOf(command);
         if (!commands.contains(type)) {
             return refuseCommand(new NotAppliedException.Unsupported("No fold for " + name(type) + " in group " + group
                     + "; add .on(" + type.getSimpleName() + ".class, ...)."));
         }
-        Encodings encodings;
+        LogEncoder.Prepared<R> prepared;
         try {
-            encodings = codec.encodeForLog(command);
-        } catch (Codec.CodecException unencodable) {
-            return refuseCommand(new NotAppliedException.Unsupported(
-                    "Command " + name(type) + " cannot be logged: " + unencodable.getMessage()));
+            prepared = encoder.prepare(key, command);
+        } catch (NotAppliedException.Unsupported unencodable) {
+            return refuseCommand(unencodable);
         }
-        if (key != null) {
-            return proposeKeyed(key, command, encodings.exact(), now, now + nanos);
+        if (prepared.keyed() != null) {
+            return proposeKeyed(prepared.keyed(), now, now + nanos);
         }
+        Encodings encodings = prepared.encodings();
         // Choose the encoding before sending: a second attempt in another encoding would overtake later commands.
         Encoded base = encodings.base();
         if (featureLevel.getAsInt() >= FeatureLevel.TAGGED_ENCODING) {
@@ -119,19 +121,12 @@ public final class RequestSubmitter {
                 " This value also needs feature level 1" + WHEN_ACTIVE + " Without it: " + encodings.whyNoBase());
     }
 
-    private <R> CompletionStage<R> proposeKeyed(
-            String key, Command<R> command, Encoded encoded, long askedAt, long deadline) {
-        if (encoded.size() > settings.commandBytesMax()) {
-            return tooLarge(encoded);
-        }
-        Encoded keyed;
-        try {
-            keyed = new KeyedCommand(key, codec.fingerprint(command, encoded), encoded).wrapped();
-        } catch (Codec.CodecException unencodable) {
-            return refuseCommand(new NotAppliedException.Unsupported(unencodable.getMessage() + "."));
+    private <R> CompletionStage<R> proposeKeyed(KeyedCommand keyed, long askedAt, long deadline) {
+        if (keyed.command().size() > settings.commandBytesMax()) {
+            return tooLarge(keyed.command());
         }
         boolean active = featureLevel.getAsInt() >= FeatureLevel.MANAGED_STATE;
-        CompletionStage<R> sent = tell(new GatewayMessage.Ask(keyed, askedAt, deadline, new PendingResult()));
+        CompletionStage<R> sent = tell(new GatewayMessage.Ask(keyed.wrapped(), askedAt, deadline, new PendingResult()));
         return active ? sent : explained(sent, " An idempotency key also needs feature level 3" + WHEN_ACTIVE);
     }
 
@@ -332,7 +327,7 @@ public final class RequestSubmitter {
         }
     }
 
-    private static String name(Class<?> type) {
+    static String name(Class<?> type) {
         Class<?> outer = type.getEnclosingClass();
         return outer == null ? type.getSimpleName() : name(outer) + "." + type.getSimpleName();
     }

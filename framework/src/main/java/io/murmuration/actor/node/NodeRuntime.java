@@ -2,12 +2,12 @@ package io.murmuration.actor.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import io.murmuration.CommandEncoder;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
 import io.murmuration.RemoteClient;
 import io.murmuration.Replica;
-import io.murmuration.actor.cbor.Mutability;
 import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.actor.codec.GroupCodec;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
@@ -17,6 +17,7 @@ import io.murmuration.actor.gateway.GatewayClient;
 import io.murmuration.actor.gateway.GatewayHandle;
 import io.murmuration.actor.gateway.GatewayRemoteClient;
 import io.murmuration.actor.gateway.GatewayReplica;
+import io.murmuration.actor.gateway.LogEncoder;
 import io.murmuration.actor.gateway.RequestSubmitter;
 import io.murmuration.actor.group.ClientActor;
 import io.murmuration.actor.group.GroupActor;
@@ -29,7 +30,6 @@ import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.replica.NodeMemoryBudget;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.Codec;
-import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.Collection;
@@ -175,23 +175,15 @@ public final class NodeRuntime {
         Codec codec = codecs.get(group.machine().origin());
         if (codec == null) {
             codec = GroupCodec.forGroup(system, group);
-            codecs.put(group.machine().origin(), codec);
+            // All users of a machine need the same instance, which identifies the commands that it has encoded.
+            codec = Objects.requireNonNullElse(codecs.putIfAbsent(group.machine().origin(), codec), codec);
         }
         return codec;
     }
 
-    /** Returns an immutable command itself, and copies any other with the group's codec. */
-    @SuppressWarnings("unchecked") // a copy has the class of its original
-    public <R> Command<R> copyIfMutable(Group<?> group, Command<R> command) {
-        try {
-            return Mutability.isConstant(command)
-                    ? command
-                    : (Command<R>) checked(group).copy(command);
-        } catch (Codec.CodecException unencodable) {
-            throw new IllegalArgumentException(
-                    "Command " + command.getClass().getSimpleName() + " cannot be logged: " + unencodable.getMessage(),
-                    unencodable);
-        }
+    /** Returns an encoder with the codec that the group's replicas and clients use. */
+    public CommandEncoder encoder(Group<?> group) {
+        return new LogEncoder(checked(group));
     }
 
     /**

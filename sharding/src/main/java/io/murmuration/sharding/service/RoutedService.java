@@ -1,7 +1,7 @@
 package io.murmuration.sharding.service;
 
+import io.murmuration.CommandEncoder;
 import io.murmuration.Group;
-import io.murmuration.GroupClient;
 import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
 import io.murmuration.machine.Command;
@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -36,6 +35,7 @@ public final class RoutedService implements ShardedService {
     private final Duration askTimeout;
     private final List<GroupSlot> slots;
     private final ShardGroups groups;
+    private final CommandEncoder encoder;
     private final ServiceNode node;
     private final ShardAdmin admin;
 
@@ -52,6 +52,7 @@ public final class RoutedService implements ShardedService {
         this.groups = new ShardGroups(definition, clients);
         // Groups start in the background, so check the types here, where the caller sees the error.
         groups.check(system, host);
+        this.encoder = murmuration.encoder(Group.of(definition.name(), group(0).machine()));
         this.node = new ServiceNode(system, definition, host, slots::get, blocking);
         this.admin = new ServiceAdmin(node, new DeliveryPause(definition.shards(), clients));
     }
@@ -110,7 +111,7 @@ public final class RoutedService implements ShardedService {
 
     @Override
     public <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
-        return route(command, timeout, (client, left) -> client.ask(command, left));
+        return route(null, command, timeout);
     }
 
     @Override
@@ -121,11 +122,10 @@ public final class RoutedService implements ShardedService {
     @Override
     public <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
         Keys.requireValid(key);
-        return route(command, timeout, (client, left) -> client.ask(key, command, left));
+        return route(key, command, timeout);
     }
 
-    private <R> CompletionStage<R> route(
-            Command<R> command, Duration timeout, BiFunction<GroupClient, Duration, CompletionStage<R>> request) {
+    private <R> CompletionStage<R> route(@Nullable String key, Command<R> command, Duration timeout) {
         requireValid(command, timeout);
         int shard;
         try {
@@ -133,7 +133,12 @@ public final class RoutedService implements ShardedService {
         } catch (RuntimeException noKey) {
             return unroutable(command, noKey);
         }
-        return slots.get(shard).call(timeout, request);
+        try {
+            // The slot may send it after this call has returned, and the caller has reused its parts.
+            return askShard(shard, encoder.encode(key, command), timeout);
+        } catch (NotAppliedException unencodable) {
+            return CompletableFuture.failedFuture(unencodable);
+        }
     }
 
     private <R> CompletionStage<R> askShard(int shard, Command<R> command, Duration timeout) {

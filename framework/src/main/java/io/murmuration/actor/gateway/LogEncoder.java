@@ -1,0 +1,56 @@
+package io.murmuration.actor.gateway;
+
+import io.murmuration.CommandEncoder;
+import io.murmuration.NotAppliedException;
+import io.murmuration.actor.cbor.SealedTypes;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encodings;
+import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Keys;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes commands for the log. Thread-safe. */
+public final class LogEncoder implements CommandEncoder {
+    private final Codec codec;
+
+    /** A command that shares nothing with the caller's object. {@code keyed} is null without an idempotency key. */
+    record Prepared<R>(Codec codec, Class<?> type, Encodings encodings, @Nullable KeyedCommand keyed) implements Command<R> {}
+
+    public LogEncoder(Codec codec) {
+        this.codec = codec;
+    }
+
+    @Override
+    public <R> Command<R> encode(@Nullable String key, Command<R> command) {
+        if (key != null) {
+            Keys.requireValid(key);
+        }
+        return prepare(key, command);
+    }
+
+    <R> Prepared<R> prepare(@Nullable String key, Command<R> command) {
+        if (command instanceof Prepared<R> prepared) {
+            RequestSubmitter.require(prepared.codec() == codec, "The command was encoded for another machine or node.");
+            RequestSubmitter.require(key == null, "The command is already encoded; pass its key to the encoder.");
+            return prepared;
+        }
+        Class<?> type = SealedTypes.classOf(command);
+        Encodings encodings;
+        try {
+            encodings = codec.encodeForLog(command);
+        } catch (Codec.CodecException unencodable) {
+            throw new NotAppliedException.Unsupported("Command " + RequestSubmitter.name(type)
+                    + " cannot be logged: " + unencodable.getMessage());
+        }
+        if (key == null) {
+            return new Prepared<>(codec, type, encodings, null);
+        }
+        try {
+            long fingerprint = codec.fingerprint(command, encodings.exact());
+            return new Prepared<>(codec, type, encodings, new KeyedCommand(key, fingerprint, encodings.exact()));
+        } catch (Codec.CodecException unencodable) {
+            throw new NotAppliedException.Unsupported(unencodable.getMessage() + ".");
+        }
+    }
+}
