@@ -5,6 +5,7 @@ import io.murmuration.sharding.metrics.ShardMetrics;
 import io.murmuration.sharding.service.RoutedService;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentMap;
@@ -12,6 +13,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.cluster.Cluster;
 
 /**
  * Starts and stops sharded services on this node, with one instance per ActorSystem. Thread-safe.
@@ -45,7 +47,7 @@ public final class Sharding implements Extension {
     /**
      * Starts a service on this node, which then hosts its share of the replicas. The service is created once all nodes
      * in {@code murmuration.members} have started it. That continues in the background, and requests made meanwhile
-     * wait until their timeout.
+     * wait until their timeout. A node without the definition's {@linkplain ShardedGroup#onRole role} becomes a client.
      *
      * @param definition the service's definition, which must be the same on all nodes
      * @return the service
@@ -54,7 +56,8 @@ public final class Sharding implements Extension {
      * @throws IllegalStateException if this node has already started the service or has a client for it
      */
     public ShardedService start(ShardedGroup<?> definition) {
-        return add(definition, true);
+        Set<String> roles = Cluster.get(system.classicSystem()).getSelfRoles();
+        return add(definition, definition.role().map(roles::contains).orElse(true));
     }
 
     /**

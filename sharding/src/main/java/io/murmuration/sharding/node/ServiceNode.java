@@ -67,6 +67,9 @@ public final class ServiceNode {
     private volatile boolean resumed;
     private volatile @Nullable String failure;
 
+    /** Only the agent's thread uses it. */
+    private boolean searchedDisk;
+
     /**
      * Validates the settings, and starts nothing yet.
      *
@@ -145,6 +148,10 @@ public final class ServiceNode {
             refuse(map, created);
             return settings.refresh();
         }
+        if (!searchedDisk && map.nodes().containsKey(settings.node())) {
+            resumeStored(); // A former host serves its replicas until they have moved, and then erases them.
+            return Duration.ZERO;
+        }
         if (!ready.isDone() && map.allShardsExist()) {
             ready.complete(null);
         }
@@ -170,10 +177,15 @@ public final class ServiceNode {
         CompletionStage<Void> started =
                 initialMember ? replicas.start(PlacementMap.PLACEMENT) : CompletableFuture.completedFuture(null);
         if (host) {
-            replicas.resume(PlacementMap.PLACEMENT, group.identity().shards(), halting::isDone);
+            resumeStored();
         }
         await(started);
         resumed = true;
+    }
+
+    private void resumeStored() {
+        replicas.resume(PlacementMap.PLACEMENT, group.identity().shards(), halting::isDone);
+        searchedDisk = true;
     }
 
     /** A refused node still votes in the placement group, so that it costs no quorum, but must not lead it. */

@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.DeclinedException;
 import io.murmuration.Murmuration;
+import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -19,6 +20,7 @@ import io.murmuration.sharding.Sharding;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +50,8 @@ final class ServiceNodeTest {
 
     record Add(String key) implements Command<Long> {}
 
+    record AddAll(String key, List<Long> amounts) implements Command<Long> {}
+
     private final List<Integer> ports = FreePorts.take(4);
     private final Map<Integer, ActorSystem<?>> systems = new TreeMap<>();
     private final Path directory;
@@ -64,7 +68,15 @@ final class ServiceNodeTest {
         return ShardedGroup.of("c", machine, Add.class, Add::key, shards, replicationFactor);
     }
 
+    private ShardedService start(int n) {
+        return start(n, "disk", COUNTERS);
+    }
+
     private ShardedService start(int n, String disk, ShardedGroup<?> definition) {
+        return Sharding.get(node(n, disk, "")).start(definition);
+    }
+
+    private ActorSystem<?> node(int n, String disk, String settings) {
         String seeds = ports.stream()
                 .map(port -> "\"pekko://place@127.0.0.1:" + port + "\"")
                 .collect(Collectors.joining(", "));
@@ -83,13 +95,9 @@ final class ServiceNodeTest {
                 murmuration.sharding { replace-after = 4s, refresh-interval = 300ms, move-interval = 0 }
                 """.formatted(ports.get(n), n, seeds, n, addresses, directory.resolve(disk + n));
         ActorSystem<?> system =
-                ActorSystem.create(Behaviors.empty(), "place", ConfigFactory.load(ConfigFactory.parseString(config)));
+                ActorSystem.create(Behaviors.empty(), "place", ConfigFactory.load(ConfigFactory.parseString(config + settings)));
         systems.put(n, system);
-        return Sharding.get(system).start(definition);
-    }
-
-    private ShardedService start(int n) {
-        return start(n, "disk", COUNTERS);
+        return system;
     }
 
     private ActorSystem<?> system(int n) {
@@ -222,6 +230,53 @@ final class ServiceNodeTest {
         addToEveryShard(restarted);
         assertThat(restarted.admin().local().problem()).isNull();
         assertThat(restarted.ready().toCompletableFuture()).isNotDone();
+    }
+
+    @Test
+    void placesReplicasOnlyOnNodesWithTheRoleAndAcrossZones() {
+        ShardedGroup<Long> definition = counters(SHARDS, 2).onRole("store");
+        String host = "pekko.cluster.roles += store, murmuration.sharding.zone = ";
+        ShardedService frontEnd = start(0, "disk", definition);
+        Sharding.get(node(1, "disk", host + "a")).start(definition);
+        Sharding.get(node(2, "disk", host + "b")).start(definition);
+        Sharding.get(node(3, "disk", host + "b")).start(definition);
+
+        Placement placement = awaitBalanced(frontEnd, NodeState.UP, NodeState.UP, NodeState.UP);
+        assertThat(placement.nodes()).extracting(Placement.Node::replicas).containsExactly(4, 2, 2);
+        assertThat(stored(0, definition)).isEmpty();
+        addToEveryShard(frontEnd);
+
+        kill(3);
+        ShardedService formerHost = start(3, "disk", definition);
+        awaitBalanced(frontEnd, NodeState.UP, NodeState.UP);
+        Awaitility.await().atMost(TIMEOUT).until(() -> stored(3, definition).isEmpty());
+        addToEveryShard(formerHost);
+    }
+
+    @Test
+    void aClientsCommandKeepsTheValueThatItHadWhenItWasAsked() {
+        StateMachine<Long> machine = StateMachine.startingFrom(0L)
+                .fold(AddAll.class, (sum, add) -> add.amounts().stream().reduce(sum, Long::sum))
+                .covering(AddAll.class);
+        ShardedGroup<Long> definition = ShardedGroup.of("sums", machine, AddAll.class, AddAll::key, 1, 1);
+        String members = "murmuration.members = [n0]";
+        ShardedService host = Sharding.get(node(0, "disk", members)).start(definition);
+        List<Long> buffer = new ArrayList<>(List.of(1L));
+
+        // The first request of each node waits for its route.
+        CompletionStage<Long> plain = host.ask(new AddAll("k", buffer), TIMEOUT);
+        buffer.set(0, 20L);
+        assertThat(result(plain)).isEqualTo(1);
+        ShardedService client = Sharding.get(node(1, "disk", members)).client(definition);
+        CompletionStage<Long> keyed = client.ask("once", new AddAll("k", buffer), TIMEOUT);
+        buffer.set(0, 300L);
+
+        assertThat(result(keyed)).isEqualTo(21);
+        assertThat(result(host.ask("once", new AddAll("k", List.of(20L)), TIMEOUT))).isEqualTo(21);
+        assertThatThrownBy(() -> result(host.ask("once", new AddAll("k", buffer), TIMEOUT)))
+                .hasCauseInstanceOf(NotAppliedException.class);
+        assertThat(awaitBalanced(client, NodeState.UP).placementVoters()).containsExactly("n0");
+        assertThat(directory.resolve("disk1")).doesNotExist();
     }
 
     @Test
