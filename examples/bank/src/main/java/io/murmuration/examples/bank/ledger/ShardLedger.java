@@ -140,7 +140,7 @@ public record ShardLedger(Ledger ledger, Transfers transfers) {
 
     private Applied<ShardLedger, Void> confirm(Confirm confirm, Meta meta) {
         Remembered debit = pendingDebit(confirm.account(), confirm.paymentId());
-        return Applied.of(debit == null ? this : new ShardLedger(ledger, transfers.answered(confirm.account(), debit)));
+        return Applied.of(debit == null ? this : answered(confirm.account(), debit, meta));
     }
 
     /** Cannot be refused: accounts are never closed, and {@link #refusal} has kept room for the money. */
@@ -149,9 +149,21 @@ public record ShardLedger(Ledger ledger, Transfers transfers) {
         if (debit == null) {
             return Applied.of(this);
         }
+        ShardLedger next = answered(refund.account(), debit, meta);
+        Remembered kept = Objects.requireNonNull(next.recall(debit.paymentId(), 0));
         return Applied.of(new ShardLedger(
-                ledger.adding(refund.account(), debit.cents()),
-                transfers.answered(refund.account(), debit).refunded(debit, refund.reason(), ledger.oldestIndex())));
+                next.ledger.adding(refund.account(), debit.cents()),
+                next.transfers.refunded(kept, refund.reason(), next.ledger.oldestIndex())));
+    }
+
+    /** Remembers a long-pending transfer again, because its caller may still be retrying to learn the outcome. */
+    private ShardLedger answered(String payer, Remembered debit, Meta meta) {
+        long soon = meta.elapsed().toMillis() + PaymentMemory.AGE_MAX_MILLIS / 2;
+        Payment payment = new Payment(debit.paymentId(), payer, debit.to(), debit.cents());
+        Ledger next = ledger.recall(debit.paymentId(), soon) != null
+                ? ledger
+                : ledger.remembering(payment.decided(meta, null, debit.fromBalance(), 0));
+        return new ShardLedger(next, transfers.answered(payer, debit));
     }
 
     /** An answer finds no debit only if this shard has lost it, in a recovery from a lost majority. */

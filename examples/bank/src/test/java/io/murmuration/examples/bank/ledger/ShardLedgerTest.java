@@ -133,9 +133,25 @@ class ShardLedgerTest {
         assertThat(apply(transfer).reply().stage()).isEqualTo(Stage.PENDING);
         deliver();
 
+        assertThat(apply(transfer).reply().stage()).isEqualTo(Stage.REFUNDED);
         assertThat(balance("a")).isEqualTo(101);
-        assertThat(shards)
-                .allSatisfy(shard -> assertThat(shard.transfers().refunds()).isEmpty());
+
+        elapsed = Duration.ofDays(4);
+        long later = apply(new Transfer("a", "nobody", 1, "q")).reply().index();
+        deliver();
+        assertThat(shards.get(BANK.shardOf("a")).transfers().refunds()).containsOnlyKeys(later);
+    }
+
+    @Test
+    void aRetryAfterALateConfirmationPaysNothing() {
+        Transfer transfer = new Transfer("a", "b", 30, "p");
+        apply(transfer);
+        elapsed = Duration.ofHours(23);
+        deliver();
+        elapsed = Duration.ofHours(25);
+
+        assertThat(apply(transfer).reply().stage()).isEqualTo(Stage.COMPLETED);
+        assertThat(balance("a")).isEqualTo(70);
     }
 
     @Test
