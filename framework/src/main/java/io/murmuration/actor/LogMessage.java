@@ -1,5 +1,6 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.HandOverStep;
@@ -67,6 +68,9 @@ public sealed interface LogMessage
      * @param index the last applied index
      */
     record Applied(long index) implements Local {}
+
+    /** A refusal that the Machine cannot send, because it has forgotten the session's Gateway. */
+    record Unaddressed(long session, Outcome outcome) implements Local {}
 
     /**
      * A step of a leadership transfer, from Election.

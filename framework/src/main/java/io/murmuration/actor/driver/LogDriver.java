@@ -98,6 +98,8 @@ public final class LogDriver {
             return core.install(m.last(), m.members(), m.image(), now);
         } else if (message instanceof SnapshotsMessage.Pulled m) {
             return core.pulled(m.follower(), m.index(), now);
+        } else if (message instanceof LogMessage.Unaddressed m) {
+            return core.unaddressed(m.session(), m.outcome());
         }
         return fromGroup(message, now);
     }

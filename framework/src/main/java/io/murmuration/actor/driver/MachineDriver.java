@@ -16,6 +16,7 @@ import io.murmuration.core.apply.Reader;
 import io.murmuration.core.apply.Told;
 import io.murmuration.core.apply.Watcher;
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
@@ -177,6 +178,11 @@ public final class MachineDriver implements Port {
     @Override
     public void answer(String node, ClientRpc message) {
         replica.reply(host, node, message);
+    }
+
+    @Override
+    public void unaddressed(long session, Outcome outcome) {
+        host.toLog(new LogMessage.Unaddressed(session, outcome));
     }
 
     /** The reader reports a failure of the application's function to its caller, so the replica can ignore it. */

@@ -240,6 +240,8 @@ final class AppliedState<S> {
         Sessions.Gateway gateway = sessions.gateway(proposed.session());
         if (answers != null && gateway != null) {
             answers.outcome(gateway, proposed.session(), outcome);
+        } else if (answers != null) {
+            answers.unaddressed(proposed.session(), outcome);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
@@ -48,6 +49,19 @@ public sealed interface Effect {
         @Override
         public void to(Port port) {
             port.answer(node, message);
+        }
+    }
+
+    /**
+     * Passes a refusal to Log, because the session table no longer has its Gateway's address.
+     *
+     * @param session a dropped session
+     * @param outcome the refusal of one of its commands
+     */
+    record Unaddressed(long session, Outcome outcome) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.unaddressed(session, outcome);
         }
     }
 

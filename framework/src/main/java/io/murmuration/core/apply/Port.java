@@ -1,6 +1,7 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
@@ -28,6 +29,9 @@ public interface Port {
      * @param message the response, which identifies the Gateway instance
      */
     void answer(String node, ClientRpc message);
+
+    /** Performs {@link Effect.Unaddressed}. */
+    default void unaddressed(long session, Outcome outcome) {}
 
     /**
      * Runs a read. A failure of the reader must not affect the Machine.

@@ -44,6 +44,10 @@ final class ReplyBatcher {
         batch.bytes += size;
     }
 
+    void unaddressed(long session, Outcome outcome) {
+        effects.add(new Effect.Unaddressed(session, outcome));
+    }
+
     void lost(long index, String command, Throwable cause) {
         effects.add(new Effect.ReplyLost(index, command, cause));
     }

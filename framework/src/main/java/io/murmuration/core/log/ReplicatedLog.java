@@ -2,6 +2,7 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.ClientRpc.Open;
+import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Propose;
 import io.murmuration.core.model.ClientRpc.ReadIndex;
 import io.murmuration.core.model.Deadline;
@@ -38,6 +39,7 @@ public final class ReplicatedLog {
 
     private final LogState state;
     private final Proposals proposals = new Proposals();
+    private final RecentGateways gateways = new RecentGateways();
     private long fence = CLOSED;
     private Follower follower;
     private @Nullable Leader leader;
@@ -172,11 +174,17 @@ public final class ReplicatedLog {
     /** Handles a Gateway's commands. */
     public List<Effect> propose(Peer from, Propose message, Moment at) {
         if (leader != null) {
+            gateways.heard(from.node(), message);
             leader.propose(from.node(), message, at);
         } else {
             ClientRedirect.refuse(state, follower.hint(), from, message);
         }
         return state.takeEffects();
+    }
+
+    /** Sends a refusal for the Machine, which has forgotten the session's Gateway. */
+    public List<Effect> unaddressed(long session, Outcome outcome) {
+        return gateways.answer(session, outcome);
     }
 
     /** Handles a Gateway's request for the index of a linearizable read. */

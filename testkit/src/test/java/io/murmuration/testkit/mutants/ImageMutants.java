@@ -104,7 +104,11 @@ final class ImageMutants {
                                 "sessions",
                                 "its Gateway never learns that the session expired")
                         .patch(SESSIONS, "gone.put(dropped.number, dropped.gateway);", "")
-                        .caughtByUnitTest(TESTS + "SessionsTest#knowsWhereToSendTheRefusalOfADroppedSession"));
+                        .caughtByUnitTest(TESTS + "SessionsTest#knowsWhereToSendTheRefusalOfADroppedSession"),
+                Mutant.of("forgotten session not refused", "sessions", "its Gateway retries forever")
+                        .patch("core/apply/AppliedState.java", "answers.unaddressed(proposed.session(), outcome);", "")
+                        .caughtByUnitTest("io.murmuration.core.log.RecentGatewaysTest"
+                                + "#refusesACommandOfASessionThatTheTableHasForgotten"));
     }
 
     static List<Mutant> agreement() {

@@ -55,6 +55,13 @@ final class RegressionSeedsTest {
         recovers(CLUSTER.seed(seed));
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = 990014370)
+    void aGatewayLearnsThatItsSessionEndedLongAgo(long seed) {
+        assertThat(BuiltInMachine.MIXED.run(seed, cluster -> cluster).answered())
+                .isPositive();
+    }
+
     private static void recovers(SimulatedCluster<?> cluster) {
         assertThat(cluster.run(Registers::next).answered()).isPositive();
     }
