@@ -78,15 +78,21 @@ final class RecoverCommand implements Callable<Integer> {
         try (OfflineStorage storage = OfflineStorage.open(folder, node)) {
             UUID id = survivor.recover(storage, start);
             output.line("Recovered. Group %s now has the id %s, and %s is its only member.", group, id, node);
-            output.line(
-                    "Start %s. Then start the other nodes with empty data directories, and add them with"
-                            + " murmuration members.",
-                    node);
+            output.line("Start %s. %s", node, nextSteps());
             return id;
         } catch (IOException e) {
             throw CommandException.unusable("The recovery has failed (" + e
                     + "). No data was lost. Free some disk space or" + " repair the disk, and run the command again.");
         }
+    }
+
+    private String nextSteps() {
+        return RestoreCommand.SHARDED.matcher(group).matches()
+                ? "Keep the data directories of the other nodes, which hold other groups. A sharded service adds the"
+                        + " missing replicas by itself. If an old member returns, remove its replica of this group with"
+                        + " murmuration erase."
+                : "Then start the other nodes with empty data directories, and add them with murmuration members. On a"
+                        + " node that holds other groups, remove only this replica, with murmuration erase.";
     }
 
     private ObjectNode describe(Survivor survivor, EntryId start) {

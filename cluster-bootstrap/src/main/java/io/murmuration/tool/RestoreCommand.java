@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class RestoreCommand implements Callable<Integer> {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-    private static final Pattern SHARDED = Pattern.compile(".+-([0-9]+-of-[0-9]+|placement)");
+    static final Pattern SHARDED = Pattern.compile(".+-([0-9]+-of-[0-9]+|placement)");
 
     @Parameters(
             paramLabel = "BACKUP",

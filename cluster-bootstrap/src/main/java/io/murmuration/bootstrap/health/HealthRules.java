@@ -25,7 +25,7 @@ public final class HealthRules {
             Set.of("follower", "pre-candidate", "candidate", "learner", "founding", "waiting");
 
     /** The roles that no move explains. */
-    private static final Set<String> BROKEN_ROLES = Set.of("stalled", "forked");
+    private static final Set<String> BROKEN_ROLES = Set.of("stalled", "forked", "duplicate", "superseded");
 
     private final Map<String, LocalShards> services;
     private final Map<String, String> serviceByGroup = new HashMap<>();
@@ -104,7 +104,7 @@ public final class HealthRules {
     }
 
     private boolean isCausedByMove(Finding finding, Status status) {
-        boolean moving = isMoving(status.group());
+        boolean moving = isMoving(status.group()) && !BROKEN_ROLES.contains(status.role());
         String about = finding.about();
         return switch (finding.kind()) {
             case MEMBERS_CHANGING, HANDING_OVER -> true;

@@ -24,7 +24,11 @@ final class BootstrapReporter {
 
     /** Called after the core has handled a message from another node. */
     void heard(Peer from, FoundingRpc rpc, boolean joined) {
-        host.logOnce(core.stranger(from).orElse(null), true);
+        // A placed group often returns to a node, under an incarnation that lagging members do not know yet. A node
+        // that has really lost its disk reports that itself.
+        if (!core.isPlaced()) {
+            host.logOnce(core.stranger(from).orElse(null), true);
+        }
         reportObstacle(joined);
         if (rpc instanceof FoundingRpc.Knows known
                 && known.group().equals(core.elsewhere().orElse(null))) {

@@ -15,7 +15,11 @@ public final class LogEncoder implements CommandEncoder {
     private final Codec codec;
 
     /** A command that shares nothing with the caller's object. {@code keyed} is null without an idempotency key. */
-    record Prepared<R>(Codec codec, Class<?> type, Encodings encodings, @Nullable KeyedCommand keyed) implements Command<R> {}
+    record Prepared<R>(
+            Codec codec,
+            Class<?> type,
+            Encodings encodings,
+            @Nullable KeyedCommand keyed) implements Command<R> {}
 
     public LogEncoder(Codec codec) {
         this.codec = codec;
@@ -40,8 +44,8 @@ public final class LogEncoder implements CommandEncoder {
         try {
             encodings = codec.encodeForLog(command);
         } catch (Codec.CodecException unencodable) {
-            throw new NotAppliedException.Unsupported("Command " + RequestSubmitter.name(type)
-                    + " cannot be logged: " + unencodable.getMessage());
+            throw new NotAppliedException.Unsupported(
+                    "Command " + RequestSubmitter.name(type) + " cannot be logged: " + unencodable.getMessage());
         }
         if (key == null) {
             return new Prepared<>(codec, type, encodings, null);

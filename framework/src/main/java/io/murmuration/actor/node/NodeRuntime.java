@@ -176,7 +176,8 @@ public final class NodeRuntime {
         if (codec == null) {
             codec = GroupCodec.forGroup(system, group);
             // All users of a machine need the same instance, which identifies the commands that it has encoded.
-            codec = Objects.requireNonNullElse(codecs.putIfAbsent(group.machine().origin(), codec), codec);
+            codec = Objects.requireNonNullElse(
+                    codecs.putIfAbsent(group.machine().origin(), codec), codec);
         }
         return codec;
     }

@@ -99,8 +99,8 @@ final class BootstrapMessages {
 
     static String predecessor(String node, UUID group) {
         return node + " still holds the group " + group + ", from which this one was restored or recovered, and does"
-                + " not count toward the quorum. To use that node, stop it, empty its data directory, start it"
-                + " again and add it.";
+                + " not count toward the quorum. To use that node, remove its replica with"
+                + " \"murmuration erase\", start the group on it again and add it.";
     }
 
     static String superseded(String self, Halt.Superseded halt, String token) {
@@ -108,8 +108,8 @@ final class BootstrapMessages {
                 + halt.successor() + " (voters "
                 + String.join(", ", halt.members().votingNodes()) + "). This replica"
                 + " serves nothing and keeps its data, which may include commands that the survivor lacked."
-                + " Move the data"
-                + " directory of " + self + " away, start it again and add it. If the recovery was a mistake, stop the"
+                + " Once you no longer need it, run \"murmuration erase\" on " + self
+                + ", start the group again and add the node. If the recovery was a mistake, stop the"
                 + " recovered group's nodes and restart this one with murmuration.keep-history = " + token + ".";
     }
 

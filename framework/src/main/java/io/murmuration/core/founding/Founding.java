@@ -341,6 +341,11 @@ public final class Founding {
         return obstacle != null || (restored != null && restored.hasConflict());
     }
 
+    /** {@return whether the application chooses the group's members} */
+    public boolean isPlaced() {
+        return suggested != null;
+    }
+
     /** {@return whether the obstacle is only that the application, which places the group, has yet to add this node} */
     public boolean awaitsAddition() {
         return suggested != null && group == null && notAdded;

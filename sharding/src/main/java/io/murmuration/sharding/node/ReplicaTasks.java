@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 /** Starts and erases this node's replicas in the background, one task per group at a time. Not thread-safe. */
 final class ReplicaTasks {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaTasks.class);
+    private static final Set<String> HALTED_ROLES = Set.of("forked", "duplicate", "superseded");
     private static final int TASKS_MAX = 64;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -87,25 +88,37 @@ final class ReplicaTasks {
         } else if (shard.needs(node) && !running) {
             begin(number, replicas.join(number));
         } else if (shard.releases(node) && running) {
-            boolean force = retry != null && missedItsRemoval(shard);
-            if (retry == null) {
-                LOG.info("[{}/{}] erasing this replica (it is no longer a member)", groups.apply(number), node);
-            }
-            begin(number, replicas.erase(number, force));
+            begin(number, erase(shard, retry != null));
         } else {
             retries.remove(number);
         }
+    }
+
+    private CompletionStage<Void> erase(ShardEntry shard, boolean retry) {
+        String group = groups.apply(shard.number());
+        ReportedConfiguration excluding = Objects.requireNonNull(shard.configuration());
+        Status status = replicas.statuses(List.of(shard.number())).get(shard.number());
+        if (status == null || status.role().equals("recovering")) {
+            return CompletableFuture.failedFuture(new IllegalStateException("It has not reported what it holds."));
+        }
+        boolean otherGroup = !status.groupId().isEmpty() && !status.groupId().equals(excluding.groupId());
+        if (otherGroup || HALTED_ROLES.contains(status.role())) {
+            return CompletableFuture.failedFuture(new IllegalStateException("It may hold commands that the current"
+                    + " members lack. Once you no longer need it, run \"murmuration erase --group " + group
+                    + " --confirm " + group + "\" with this node's URL."));
+        }
+        if (!retry) {
+            LOG.info("[{}/{}] erasing this replica (it is no longer a member)", group, node);
+        }
+        return replicas.erase(shard.number(), retry && missedItsRemoval(status, excluding));
     }
 
     /**
      * Whether a replica that refuses to be erased knows nothing later than the configuration that excludes it. It would
      * have to catch up with the log to become a voter again.
      */
-    private boolean missedItsRemoval(ShardEntry shard) {
-        ReportedConfiguration excluding = Objects.requireNonNull(shard.configuration());
-        Status status = replicas.statuses(List.of(shard.number())).get(shard.number());
-        return status != null
-                && !Set.of("recovering", "stalled", "stopped").contains(status.role())
+    private static boolean missedItsRemoval(Status status, ReportedConfiguration excluding) {
+        return !Set.of("stalled", "stopped").contains(status.role())
                 && status.groupId().equals(excluding.groupId())
                 && (status.last() <= excluding.index() || status.term() < excluding.term());
     }

@@ -8,7 +8,6 @@ import io.murmuration.machine.Command;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardedGroup;
-import io.murmuration.sharding.placement.Move;
 import io.murmuration.sharding.placement.NodeEntry;
 import io.murmuration.sharding.placement.PlacementCommand.Drain;
 import io.murmuration.sharding.placement.PlacementCommand.Leave;
@@ -34,6 +33,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -114,7 +114,11 @@ public final class ServiceNode {
                     failure = null;
                 } catch (RuntimeException failed) {
                     failure = Failures.message(failed);
-                    if (++failures == WARN_AT_FAILURE && !halting.isDone()) {
+                    boolean stopping = halting.isDone()
+                            || CoordinatedShutdown.get(system)
+                                    .getShutdownReason()
+                                    .isPresent();
+                    if (++failures == WARN_AT_FAILURE && !stopping) {
                         LOG.warn(
                                 "[{}/{}] cannot follow the placement map, and keeps trying; running shards are not"
                                         + " affected ({})",
@@ -173,7 +177,9 @@ public final class ServiceNode {
 
     /** The placement group cannot bootstrap without all its initial members, even those that host no shard. */
     private void resume() {
-        boolean initialMember = settings.rules().initialMembers().contains(settings.node());
+        List<String> members = settings.rules().initialMembers();
+        // The members of a client default to its own name.
+        boolean initialMember = members.contains(settings.node()) && (host || members.size() > 1);
         CompletionStage<Void> started =
                 initialMember ? replicas.start(PlacementMap.PLACEMENT) : CompletableFuture.completedFuture(null);
         if (host) {
@@ -282,14 +288,9 @@ public final class ServiceNode {
     }
 
     private boolean isMoving(ShardEntry shard) {
-        String node = settings.node();
         GroupChange view = replicas.view(shard.number());
-        Move move = shard.move();
-        if ((move != null && move.changesReplicaOn(node))
-                || (view != null && !view.members().voters().contains(node))) {
-            return true;
-        }
-        return shard.configuration() != null && !shard.voters().contains(node);
+        return shard.isMoving(
+                settings.node(), view != null && !view.members().voters().contains(settings.node()));
     }
 
     private @Nullable String problem(PlacementMap map, Set<Integer> running) {

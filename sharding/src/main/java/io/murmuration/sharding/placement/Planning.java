@@ -88,7 +88,12 @@ public final class Planning {
                 .filter(node -> node.hosts() || voters.contains(node.name()))
                 .map(Planning::info)
                 .toList();
-        int hosts = (int) map.nodes().values().stream().filter(NodeEntry::hosts).count();
+        // A dead voter counts until it is replaced or drained: two voters tolerate no more failures, and it may return.
+        List<String> ownVoters = map.shard(PlacementMap.PLACEMENT).voters();
+        int hosts = (int) map.nodes().values().stream()
+                .filter(node ->
+                        node.hosts() || (node.profile().host() && !node.draining() && ownVoters.contains(node.name())))
+                .count();
         Plan own = Planner.plan(
                 Math.max(1, Math.min(Math.max(PLACEMENT_VOTERS_MIN, identity.replicationFactor()), hosts)),
                 nodes.stream()

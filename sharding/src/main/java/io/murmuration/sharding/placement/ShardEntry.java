@@ -1,5 +1,6 @@
 package io.murmuration.sharding.placement;
 
+import io.murmuration.sharding.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,19 @@ public record ShardEntry(
      */
     public boolean releases(String node) {
         return isSurplus(node) && !backingOff();
+    }
+
+    /**
+     * Returns whether a node's replica is arriving or leaving, so that the quorum does not rely on it. That excludes a
+     * voter whose lost disk is being refilled.
+     *
+     * @param nonVoter whether the replica itself, which may be ahead of the map, knows that it has no vote
+     */
+    public boolean isMoving(String node, boolean nonVoter) {
+        if (move != null && move.changesReplicaOn(node)) {
+            return move.kind() != Placement.MoveKind.REPAIR;
+        }
+        return nonVoter || (configuration != null && !voters().contains(node));
     }
 
     boolean uses(String node) {

@@ -129,7 +129,7 @@ public final class Planner {
             return null;
         }
         return problem != null
-                ? problem.describe(affected.size(), affected.get(0), layout)
+                ? problem.describe(affected, layout)
                 : Problem.subject(affected.size(), affected.get(0)) + " no known leader.";
     }
 

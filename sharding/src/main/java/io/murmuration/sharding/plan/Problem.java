@@ -1,13 +1,15 @@
 package io.murmuration.sharding.plan;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What can be wrong with a shard's voters, the most urgent first. */
 enum Problem {
-    UNKNOWN_VOTERS,
     NO_QUORUM,
+    UNKNOWN_VOTERS,
     LOST_DISK,
     DEAD_VOTER,
     TOO_FEW_VOTERS,
@@ -15,6 +17,8 @@ enum Problem {
     UNREACHABLE_VOTER,
     TOO_MANY_VOTERS,
     CROWDED_ZONE;
+
+    private static final int LISTED_MAX = 50;
 
     /** Returns the shard's most urgent problem, or null if it has none. */
     static @Nullable Problem of(Shard shard, Layout layout) {
@@ -40,9 +44,10 @@ enum Problem {
         return layout.isSpread(shard) ? null : CROWDED_ZONE;
     }
 
-    /** Describes this problem of {@code count} shards to an operator, with one of them as the example. */
-    String describe(int count, Shard example, Layout layout) {
-        String shards = subject(count, example);
+    /** Describes this problem of some shards to an operator, with the first as the example. */
+    String describe(List<Shard> affected, Layout layout) {
+        Shard example = affected.get(0);
+        String shards = subject(affected.size(), example);
         String noTarget = layout.up.size() < layout.replicationFactor
                 ? " Add a node: the replication factor is " + layout.replicationFactor + ", but only "
                         + layout.up.size() + " can take replicas."
@@ -51,7 +56,8 @@ enum Problem {
             case UNKNOWN_VOTERS -> shards + " not been reported by any node.";
             case NO_QUORUM ->
                 shards + " no quorum without " + names(example, layout, voter -> !example.isLive(voter))
-                        + ". Start the missing nodes with their disks, or recover from a surviving replica.";
+                        + ". Start the missing nodes with their disks, or recover from a surviving replica."
+                        + others(affected);
             case LOST_DISK -> shards + " a replica to refill on " + names(example, layout, example::lostDisk) + ".";
             case DEAD_VOTER ->
                 shards + " a replica to replace on the dead node " + names(example, layout, Node::isDead) + "."
@@ -73,6 +79,18 @@ enum Problem {
         return count == 1
                 ? "Shard " + example.info.number() + " has"
                 : String.format(Locale.ROOT, "Shard %d (and %,d more) has", example.info.number(), count - 1);
+    }
+
+    /** An operator must recover each shard by its name. */
+    private static String others(List<Shard> affected) {
+        return affected.size() == 1
+                ? ""
+                : affected.stream()
+                        .skip(1)
+                        .limit(LISTED_MAX)
+                        .map(shard -> String.valueOf(shard.info.number()))
+                        .collect(Collectors.joining(
+                                ", ", " Also without a quorum: ", affected.size() > LISTED_MAX + 1 ? ", ..." : "."));
     }
 
     private static String names(Shard shard, Layout layout, Predicate<Node> condition) {

@@ -94,8 +94,8 @@ final class ServiceNodeTest {
                 murmuration.data-dir = "%s"
                 murmuration.sharding { replace-after = 4s, refresh-interval = 300ms, move-interval = 0 }
                 """.formatted(ports.get(n), n, seeds, n, addresses, directory.resolve(disk + n));
-        ActorSystem<?> system =
-                ActorSystem.create(Behaviors.empty(), "place", ConfigFactory.load(ConfigFactory.parseString(config + settings)));
+        ActorSystem<?> system = ActorSystem.create(
+                Behaviors.empty(), "place", ConfigFactory.load(ConfigFactory.parseString(config + settings)));
         systems.put(n, system);
         return system;
     }
@@ -267,12 +267,14 @@ final class ServiceNodeTest {
         CompletionStage<Long> plain = host.ask(new AddAll("k", buffer), TIMEOUT);
         buffer.set(0, 20L);
         assertThat(result(plain)).isEqualTo(1);
-        ShardedService client = Sharding.get(node(1, "disk", members)).client(definition);
+        ShardedService client =
+                Sharding.get(node(1, "disk", "murmuration.members = [n1]")).client(definition);
         CompletionStage<Long> keyed = client.ask("once", new AddAll("k", buffer), TIMEOUT);
         buffer.set(0, 300L);
 
         assertThat(result(keyed)).isEqualTo(21);
-        assertThat(result(host.ask("once", new AddAll("k", List.of(20L)), TIMEOUT))).isEqualTo(21);
+        assertThat(result(host.ask("once", new AddAll("k", List.of(20L)), TIMEOUT)))
+                .isEqualTo(21);
         assertThatThrownBy(() -> result(host.ask("once", new AddAll("k", buffer), TIMEOUT)))
                 .hasCauseInstanceOf(NotAppliedException.class);
         assertThat(awaitBalanced(client, NodeState.UP).placementVoters()).containsExactly("n0");

@@ -96,6 +96,38 @@ final class PlacementMachineTest {
     }
 
     @Test
+    void keepsADeadPlacementVoterThatNoNodeCanReplaceUntilItIsDrained() {
+        running();
+        apply(led(PlacementMap.PLACEMENT, 1, 1, "a", "b", "c"));
+        apply(unreachable("c"));
+        pass(REPLACE_AFTER);
+        assertThat(node("c").health()).isEqualTo(NodeEntry.Health.DEAD);
+        assertThat(Planning.plan(map, 1_000).moves()).isEmpty();
+
+        apply(new Drain("c", true));
+        assertThat(Planning.plan(map, 1_000).moves()).extracting(Proposal::from).containsExactly("c");
+    }
+
+    @Test
+    void aVoterThatIsBeingRefilledDoesNotCountAsMoving() {
+        running();
+        planMovesToC(0);
+        assertThat(map.shard(0).isMoving("c", true)).isTrue();
+        assertThat(map.shard(0).isMoving("a", false)).isFalse();
+
+        Move repair = new Move(1, MoveKind.REPAIR, null, "a", FIRST, move().started(), true);
+        assertThat(map.shard(1).withMove(repair, null).isMoving("a", true)).isFalse();
+    }
+
+    @Test
+    void namesEveryShardWithoutAQuorum() {
+        running();
+        apply(unreachable("b"));
+
+        assertThat(Planning.plan(map, 1_000).why()).startsWith("Shard 0").endsWith("Also without a quorum: 1.");
+    }
+
+    @Test
     void refusesAnotherDefinitionWithBothValues() {
         apply(report("a"));
         kit.when(new ReportNode(new ServiceIdentity(3, 1, 1), "b", 0, HOST, List.of()))
