@@ -126,8 +126,10 @@ class MachineTest {
     }
 
     @Test
-    void staysSilentTowardsASessionThatNobodyRemembers() {
-        assertThat(feed(proposed(77, 1, 1, new Till.Pay("a")))).containsExactly(new Effect.Progressed(1));
+    void passesTheRefusalOfAForgottenSessionToTheLog() {
+        Effect refusal = new Effect.Unaddressed(77, new Outcome(1, 0, new Reply.SessionUnknown()));
+
+        assertThat(feed(proposed(77, 1, 1, new Till.Pay("a")))).containsExactly(refusal, new Effect.Progressed(1));
         assertThat(machine.state()).isEmpty();
     }
 
