@@ -132,12 +132,12 @@ class ShardedBackupIT {
         assertThat(reports).containsOnly(reports.get(0));
         assertThat(reports.get(0).path("replicas").asInt()).isEqualTo(2);
         ShardedService restored = start(RESTORED, "-Dmurmuration.found=never");
+        Placement placement = awaitBalanced(restored);
 
         forEachKey(key -> restored.ask(new Send("k" + key, "k0", 0), LONG));
         Awaitility.await().atMost(LONG).until(() -> total(restored).marks() == KEYS);
         assertThat(total(restored).tokens()).isZero();
         assertThat(total(restored).received()).isGreaterThan(100);
-        Placement placement = awaitBalanced(restored);
         assertThat(placement.nodes()).extracting(Placement.Node::name).containsExactlyElementsOf(RESTORED);
         assertThat(placement.nodes()).extracting(Placement.Node::replicas).containsOnly(2);
         assertThat(placement.placementVoters()).hasSize(3);

@@ -65,6 +65,7 @@ public final class ServiceNode {
     private volatile CompletableFuture<Void> halted = CompletableFuture.completedFuture(null);
     private volatile boolean avoidsLeadership;
     private volatile boolean resumed;
+    private volatile boolean reported;
     private volatile @Nullable String failure;
 
     /** Only the agent's thread uses it. */
@@ -231,7 +232,9 @@ public final class ServiceNode {
     }
 
     private <R> R ask(Command<R> command) {
-        return await(group.ask(command, ASK_TIMEOUT));
+        R reply = await(group.ask(command, ASK_TIMEOUT));
+        reported = true;
+        return reply;
     }
 
     /** Blocks the agent's thread until a stage completes or the agent halts. */
@@ -265,13 +268,15 @@ public final class ServiceNode {
 
     /** {@return the map, as {@code ShardAdmin#placement} describes} */
     public CompletionStage<Placement> placement(Duration timeout) {
+        // A restored map shows the former cluster until its first command.
+        boolean current = reported || !host;
         return group.read(timeout).thenApply(map -> {
             ServiceIdentity created = Objects.requireNonNullElse(map.header().identity(), group.identity());
             if (!created.equals(group.identity())) {
                 throw new NotAppliedException.Closed("This node's definition of the service " + service
                         + " is refused: " + group.identity().mismatch(created));
             }
-            return PlacementView.of(service, created, map, group::name);
+            return PlacementView.of(service, created, map, group::name, current);
         });
     }
 

@@ -32,8 +32,10 @@ public final class PlacementView {
      * Describes a map.
      *
      * @param groups returns the name of a shard's group, or of the placement group
+     * @param current false if the map may be from before this node started
      */
-    public static Placement of(String service, ServiceIdentity identity, PlacementMap map, IntFunction<String> groups) {
+    public static Placement of(
+            String service, ServiceIdentity identity, PlacementMap map, IntFunction<String> groups, boolean current) {
         PlacementView view = new PlacementView(map, groups);
         List<Placement.Shard> shards = IntStream.range(0, identity.shards())
                 .mapToObj(map::shard)
@@ -41,6 +43,9 @@ public final class PlacementView {
                         shard.number(), groups.apply(shard.number()), shard.voters(), map.leader(shard)))
                 .toList();
         String why = view.whyNotBalanced();
+        if (why == null && !current) {
+            why = "This node has not reported to the placement map yet, so the map may be out of date.";
+        }
         return new Placement(
                 service,
                 identity.replicationFactor(),

@@ -81,7 +81,7 @@ final class ModelCluster {
     }
 
     Placement placement() {
-        return PlacementView.of("s", identity, map.map, shard -> "s" + shard);
+        return PlacementView.of("s", identity, map.map, shard -> "s" + shard, true);
     }
 
     void start(String node) {

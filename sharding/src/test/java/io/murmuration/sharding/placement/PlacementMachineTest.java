@@ -92,7 +92,7 @@ final class PlacementMachineTest {
     }
 
     private Placement placement() {
-        return PlacementView.of("s", IDENTITY, map, shard -> "s-" + shard);
+        return PlacementView.of("s", IDENTITY, map, shard -> "s-" + shard, true);
     }
 
     @Test
