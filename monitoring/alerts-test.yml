@@ -434,6 +434,34 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: 'murmuration_certificate_expiring{file="certificate",node="n1",serial="2a",subject="CN=middle",job="murmuration",instance="n1"}'
+        values: 0x4 1x55
+      - series: 'murmuration_certificate_remaining_seconds{file="certificate",node="n1",serial="2a",subject="CN=middle",job="murmuration",instance="n1"}'
+        values: 1800-60x60
+      - series: 'murmuration_certificate_expiring{file="certificate",node="n2",serial="2b",subject="CN=middle",job="murmuration",instance="n2"}'
+        values: 0x60
+      - series: 'murmuration_certificate_remaining_seconds{file="certificate",node="n2",serial="2b",subject="CN=middle",job="murmuration",instance="n2"}'
+        values: 86400-60x60
+    alert_rule_test:
+      - {alertname: MurmurationCertificateExpiring, eval_time: 5m, exp_alerts: []}
+      - alertname: MurmurationCertificateExpiring
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, file: certificate, serial: 2a, subject: CN=middle, severity: warning}
+            exp_annotations:
+              summary: "The certificate CN=middle on n1 is due for renewal."
+              description: "Run murmuration explain on this node for the file and the date."
+      - {alertname: MurmurationCertificateExpired, eval_time: 30m, exp_alerts: []}
+      - alertname: MurmurationCertificateExpired
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, file: certificate, serial: 2a, subject: CN=middle, severity: critical}
+            exp_annotations:
+              summary: "The certificate CN=middle on n1 has expired."
+              description: "Renew it before you restart any node, or remove it if it is no longer used."
+
+  - interval: 1m
+    input_series:
       - series: 'murmuration_fold_exceptions_total{job="murmuration",instance="n1"}'
         values: 0 1x60
       - series: 'murmuration_fold_exceptions_total{job="murmuration",instance="n2"}'

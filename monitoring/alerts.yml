@@ -152,6 +152,21 @@ groups:
           summary: "Less than 10% of the data volume of {{ $labels.instance }} is free."
           description: "The node exits when the disk is full. Free space or enlarge the volume."
 
+      - alert: MurmurationCertificateExpiring
+        expr: murmuration_certificate_expiring == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate {{ $labels.subject }} on {{ $labels.instance }} is due for renewal."
+          description: "Run murmuration explain on this node for the file and the date."
+
+      - alert: MurmurationCertificateExpired
+        expr: murmuration_certificate_remaining_seconds < 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The certificate {{ $labels.subject }} on {{ $labels.instance }} has expired."
+          description: "Renew it before you restart any node, or remove it if it is no longer used."
+
       - alert: MurmurationEffectFailing
         expr: murmuration_replicas_with_finding{kind="effect_failing"} > 0
         for: 10m

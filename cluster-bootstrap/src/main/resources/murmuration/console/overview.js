@@ -30,7 +30,8 @@ export class Overview {
     return poll({
       load: signal => Promise.all(['groups', 'explain'].map(path => getJson(new URL(path, this.#base), signal))),
       onData: ([statuses, explanations]) => {
-        this.#report = {...statuses, groups: rank(statuses.groups, explanations.groups), at: Date.now()};
+        const groups = rank(statuses.groups, explanations.groups);
+        this.#report = {...statuses, groups, finding: explanations.findings?.[0], at: Date.now()};
         this.#failure = null;
       },
       onFailure: error => this.#failure = error,
@@ -47,6 +48,7 @@ export class Overview {
       (!this.#tone || group.tone === this.#tone) && terms.every(term => group.searched.includes(term)));
     render(this.#element,
       this.#headline(),
+      this.#report?.finding && banner('doubt', 'warn', 'This node needs attention.', this.#report.finding.sentence),
       this.#report?.services?.length > 0 && serviceLinks(this.#report.services),
       groups.length > 0 && h('section.panel.overview', {class: this.#failure && 'stale', onkeydown: moveFocus},
         this.#controls(groups),

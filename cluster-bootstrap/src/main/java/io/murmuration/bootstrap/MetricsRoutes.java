@@ -9,6 +9,8 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.murmuration.actor.metrics.NodeMetrics;
+import io.murmuration.bootstrap.tls.NodeTls;
+import io.murmuration.bootstrap.tls.TlsSettings;
 import io.murmuration.sharding.Sharding;
 import io.murmuration.sharding.metrics.ShardMetrics;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +43,7 @@ public final class MetricsRoutes implements ManagementRouteProvider {
     /** After this time a scrape returns the gauges of the previous sample. */
     private static final long SAMPLE_WAIT_MILLIS = 1_000;
 
+    private final ExtendedActorSystem system;
     private final NodeMetrics metrics;
     private final ShardMetrics shards;
     private final Executor executor;
@@ -51,6 +54,7 @@ public final class MetricsRoutes implements ManagementRouteProvider {
      * @param system the node's ActorSystem
      */
     public MetricsRoutes(ExtendedActorSystem system) {
+        this.system = system;
         this.metrics = NodeMetrics.of(Adapter.toTyped(system));
         this.shards = new ShardMetrics(Adapter.toTyped(system), Sharding.get(Adapter.toTyped(system))::services);
         this.executor = system.dispatcher();
@@ -69,7 +73,7 @@ public final class MetricsRoutes implements ManagementRouteProvider {
                     "Metrics are off on this node; set " + NodeMetrics.ENABLED + " = on and restart it.\n");
         }
         try {
-            Supplier<String> text = Prometheus.bind(metrics, shards);
+            Supplier<String> text = Prometheus.bind(system, metrics, shards);
             return () -> encodeResponse(() -> completeWithFuture(scrape(text)));
         } catch (LinkageError incompatible) {
             // The application's dependency management chooses the version, and that must not stop the node.
@@ -97,10 +101,13 @@ public final class MetricsRoutes implements ManagementRouteProvider {
     private static final class Prometheus {
         private Prometheus() {}
 
-        static Supplier<String> bind(NodeMetrics metrics, ShardMetrics shards) {
+        static Supplier<String> bind(ExtendedActorSystem system, NodeMetrics metrics, ShardMetrics shards) {
             PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
             metrics.bindOnDemand(registry);
             shards.bindOnDemand(registry);
+            if (TlsSettings.from(system.settings().config()).isPresent()) {
+                NodeTls.get(system).bindTo(registry);
+            }
             return registry::scrape;
         }
     }

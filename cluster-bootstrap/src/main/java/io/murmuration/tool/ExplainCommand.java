@@ -31,9 +31,6 @@ final class ExplainCommand extends HealthCommand {
 
     @Override
     Stream<String> problems(JsonNode group) {
-        return group.path("findings")
-                .valueStream()
-                .map(finding -> finding.path("kind").asText() + ": "
-                        + finding.path("sentence").asText());
+        return findings(group);
     }
 }

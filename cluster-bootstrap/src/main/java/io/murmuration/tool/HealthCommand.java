@@ -82,13 +82,21 @@ abstract class HealthCommand extends RemoteCommand {
         if (report.has("error")) {
             return Stream.of(report.path("error").asText());
         }
-        Stream<String> own = Stream.ofNullable(report.path("why").textValue())
+        Stream<String> own = Stream.concat(Stream.ofNullable(report.path("why").textValue()), findings(report))
                 .map(why -> report.path("node").asText() + ": " + why);
         return Stream.concat(
                 own,
                 report.path("groups")
                         .valueStream()
                         .flatMap(group -> problems(group).map(problem -> label(group) + ": " + problem)));
+    }
+
+    /** The findings of a group or a node. */
+    static Stream<String> findings(JsonNode subject) {
+        return subject.path("findings")
+                .valueStream()
+                .map(finding -> finding.path("kind").asText() + ": "
+                        + finding.path("sentence").asText());
     }
 
     static String label(JsonNode group) {

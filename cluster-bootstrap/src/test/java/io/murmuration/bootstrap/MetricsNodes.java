@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.awaitility.Awaitility;
 
@@ -51,6 +52,8 @@ final class MetricsNodes implements AutoCloseable {
     private final List<Integer> ports = FreePorts.take(8);
     private final Map<Integer, MurmurationNode> running = new TreeMap<>();
     private final Map<Integer, Scrape> previous = new HashMap<>();
+    private HttpClient scraper = HTTP;
+    private String scheme = "http";
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
     MetricsNodes(Path folder) {
@@ -114,14 +117,23 @@ final class MetricsNodes implements AutoCloseable {
     }
 
     static HttpResponse<String> get(int port, String path) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(LONG)
-                .build();
-        return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+        return get(HTTP, "http://127.0.0.1:" + port + path);
+    }
+
+    private static HttpResponse<String> get(HttpClient client, String url) {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(url)).timeout(LONG).build();
+        return client.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+    }
+
+    /** Scrapes over HTTPS from now on. */
+    void useTls(SSLContext context) {
+        scraper = HttpClient.newBuilder().sslContext(context).build();
+        scheme = "https";
     }
 
     Scrape scrape(int n) {
-        HttpResponse<String> response = get(managementPort(n), "/metrics");
+        HttpResponse<String> response = get(scraper, scheme + "://127.0.0.1:" + managementPort(n) + "/metrics");
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         Scrape scrape = new Scrape(response.body());
         Scrape before = previous.put(n, scrape);

@@ -171,7 +171,9 @@ final class MonitoringIT {
     }
 
     private Scrape scrapeOfEveryMetric() {
-        startTwoMembers(n -> List.of());
+        TestAuthority authority = new TestAuthority("cluster");
+        nodes.useTls(authority.issue(folder, "prometheus").sslContext());
+        startTwoMembers(n -> authority.issue(folder, "n" + n).options());
         return nodes.await(1, scrape -> {
             assertThat(scrape.select("snapshot_age_seconds")).isNotEmpty();
             assertThat(scrape.select("follower_lag_entries")).isNotEmpty();

@@ -61,7 +61,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
         this.system = system;
         this.node = new LocalNode(system);
         this.statuses = new SharedReport(() -> node.report(node::status));
-        this.explanations = new SharedReport(() -> node.report(node::explain));
+        this.explanations = new SharedReport(node::explanations);
         this.views = ClusterViews.of(system);
         this.files = ConsoleFiles.of(system);
         this.operations = new Operations(system);

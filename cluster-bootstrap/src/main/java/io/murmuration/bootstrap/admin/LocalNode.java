@@ -1,5 +1,6 @@
 package io.murmuration.bootstrap.admin;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
@@ -9,6 +10,8 @@ import io.murmuration.actor.node.QuarantineStatus;
 import io.murmuration.actor.replica.PrioritySuspension;
 import io.murmuration.bootstrap.health.HealthRules;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
+import io.murmuration.bootstrap.tls.NodeTls;
+import io.murmuration.bootstrap.tls.TlsSettings;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -140,6 +143,27 @@ final class LocalNode {
             json.putArray("groups").addAll(groups);
             return json;
         });
+    }
+
+    /** The explanations of all replicas, and the findings about the node itself. */
+    CompletionStage<ObjectNode> explanations() {
+        return report(this::explain).thenApply(this::withCertificateFindings);
+    }
+
+    /** Rolling restarts wait for {@code healthy}, and a node with an expired chain would not come back. */
+    private ObjectNode withCertificateFindings(ObjectNode report) {
+        ArrayNode findings = report.putArray("findings");
+        if (TlsSettings.from(system.settings().config()).isEmpty()) {
+            return report;
+        }
+        NodeTls tls = NodeTls.get(system);
+        for (NodeTls.Warning warning : tls.warnings()) {
+            findings.addObject()
+                    .put("kind", warning.expired() ? "CERTIFICATE_EXPIRED" : "CERTIFICATE_EXPIRING")
+                    .putNull("about")
+                    .put("sentence", warning.sentence());
+        }
+        return tls.hasExpiredChain() ? report.put("healthy", false) : report;
     }
 
     /** Why {@code /ready} fails although no replica reports a problem, or null. */

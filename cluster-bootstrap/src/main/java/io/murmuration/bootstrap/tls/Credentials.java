@@ -23,16 +23,45 @@ record Credentials(Path file, List<X509Certificate> chain, PrivateKey key, List<
     /** Reads the files. Throws an IllegalArgumentException unless the key matches and the certificate is valid now. */
     static Credentials read(Path certificate, Path key, Path ca) {
         List<X509Certificate> chain = PemFiles.certificates("certificate", certificate);
-        X509Certificate own = chain.get(0);
+        PrivateKey privateKey;
+        try {
+            privateKey = keyOf(chain.get(0), certificate, key);
+        } catch (IllegalArgumentException mismatch) {
+            requireOwnCertificateFirst(chain, certificate, key);
+            throw mismatch;
+        }
+        Credentials credentials = new Credentials(certificate, chain, privateKey, PemFiles.certificates("CA", ca));
+        credentials.requireCurrent(credentials.certificate());
+        return credentials;
+    }
+
+    private static PrivateKey keyOf(X509Certificate own, Path file, Path key) {
         PrivateKey privateKey = PemFiles.privateKey(key, own.getPublicKey());
         if (!matches(privateKey, own.getPublicKey())) {
             throw new IllegalArgumentException("The TLS key file " + key + " does not match the first certificate in "
-                    + certificate + " (" + own.getSubjectX500Principal() + "). Use the key that the certificate was"
+                    + file + " (" + own.getSubjectX500Principal() + "). Use the key that the certificate was"
                     + " issued for.");
         }
-        Credentials credentials = new Credentials(certificate, chain, privateKey, PemFiles.certificates("CA", ca));
-        credentials.requireCurrent();
-        return credentials;
+        return privateKey;
+    }
+
+    private static void requireOwnCertificateFirst(List<X509Certificate> chain, Path file, Path key) {
+        for (int i = 1; i < chain.size(); i++) {
+            if (hasKey(chain.get(i), key)) {
+                throw new IllegalArgumentException("The chain in the TLS certificate file " + file + " is in "
+                        + (i == chain.size() - 1 ? "reverse" : "the wrong") + " order: the key belongs to certificate "
+                        + (i + 1) + " of " + chain.size() + " (" + chain.get(i).getSubjectX500Principal()
+                        + "). Put that one first, and each issuer after the certificate that it has signed.");
+            }
+        }
+    }
+
+    private static boolean hasKey(X509Certificate certificate, Path key) {
+        try {
+            return matches(PemFiles.privateKey(key, certificate.getPublicKey()), certificate.getPublicKey());
+        } catch (IllegalArgumentException otherAlgorithm) {
+            return false;
+        }
     }
 
     X509Certificate certificate() {
@@ -47,6 +76,8 @@ record Credentials(Path file, List<X509Certificate> chain, PrivateKey key, List<
             trust.checkServerTrusted(presented, "UNKNOWN"); // the key exchange that the JDK reports for TLS 1.3
             trust.checkClientTrusted(presented, key.getAlgorithm());
         } catch (CertificateException rejected) {
+            // Only now, because the JDK accepts a chain with an expired certificate that it does not need.
+            chain.forEach(this::requireCurrent);
             throw new IllegalArgumentException(
                     "Other nodes would reject the TLS certificate " + file + " (" + rejected.getMessage()
                             + "). It was issued by " + certificate().getIssuerX500Principal()
@@ -61,16 +92,19 @@ record Credentials(Path file, List<X509Certificate> chain, PrivateKey key, List<
         }
     }
 
-    private void requireCurrent() {
+    private void requireCurrent(X509Certificate link) {
+        String name = link.equals(certificate())
+                ? "The TLS certificate " + file
+                : "The intermediate certificate " + link.getSubjectX500Principal() + " in " + file;
         Instant now = Instant.now();
-        Instant from = certificate().getNotBefore().toInstant();
-        Instant until = certificate().getNotAfter().toInstant();
+        Instant from = link.getNotBefore().toInstant();
+        Instant until = link.getNotAfter().toInstant();
         if (now.isAfter(until)) {
-            throw new IllegalArgumentException("The TLS certificate " + file + " expired at " + until + ". Renew it.");
+            throw new IllegalArgumentException(name + " expired at " + until + ". Renew it.");
         }
         if (now.isBefore(from)) {
-            throw new IllegalArgumentException("The TLS certificate " + file + " is not valid before " + from
-                    + ", and it is now " + now + ". Check the clocks of this machine and of the issuer.");
+            throw new IllegalArgumentException(name + " is not valid before " + from + ", and it is now " + now
+                    + ". Check the clocks of this machine and of the issuer.");
         }
     }
 

@@ -1,10 +1,17 @@
 package io.murmuration.bootstrap.tls;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -24,6 +31,8 @@ import org.slf4j.LoggerFactory;
 public final class NodeTls implements Extension {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
     private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
+    /** For each file. Bounds the series and the warnings, because a CA file may be a large bundle. */
+    private static final int WATCHED_MAX = 20;
 
     private static final AbstractExtensionId<NodeTls> ID = new AbstractExtensionId<>() {
         @Override
@@ -40,13 +49,24 @@ public final class NodeTls implements Extension {
         }
     };
 
-    private record Loaded(Credentials credentials, Engines engines) {}
+    /**
+     * A certificate that is due for renewal.
+     *
+     * @param expired whether it has expired
+     * @param sentence the certificate, its file, its expiry and the remedy
+     * @since 0.3.0
+     */
+    public record Warning(boolean expired, String sentence) {}
+
+    private record Loaded(Credentials credentials, Engines engines, List<CertificateExpiry> watched) {}
 
     private final ActorSystem system;
     private final TlsSettings settings;
+    private final Map<MeterRegistry, CertificateMetrics> metrics = new HashMap<>();
+    /** When each current warning was last logged. */
+    private final Map<String, Instant> warned = new HashMap<>();
+
     private volatile Loaded loaded;
-    private String lastWarning = "";
-    private Instant lastWarningAt = Instant.EPOCH;
 
     private NodeTls(ActorSystem system) {
         this.system = system;
@@ -103,6 +123,57 @@ public final class NodeTls implements Extension {
         }
     }
 
+    /**
+     * Checks the certificates in use: the node's own, its intermediates and the authorities.
+     *
+     * @return a warning for each that is due for renewal, the longest due first
+     * @since 0.3.0
+     */
+    public List<Warning> warnings() {
+        Instant now = Instant.now();
+        return loaded.watched().stream()
+                .filter(each -> each.isDue(now))
+                .map(each -> new Warning(each.hasExpired(now), each.warning(now)))
+                .toList();
+    }
+
+    /**
+     * Returns whether an expiry has made this node's chain invalid. No new connection then succeeds, and the node would
+     * not start again with these files.
+     *
+     * @return false if all is valid, or only a certificate that nodes do not check has expired
+     * @since 0.3.0
+     */
+    public boolean hasExpiredChain() {
+        Instant now = Instant.now();
+        Loaded current = loaded;
+        if (current.watched().stream().noneMatch(each -> each.hasExpired(now))) {
+            return false;
+        }
+        try {
+            current.credentials().requireValidForNode();
+            return false;
+        } catch (IllegalArgumentException rejected) {
+            return true;
+        }
+    }
+
+    /**
+     * Exports the expiry of the certificates in use, until the ActorSystem terminates.
+     *
+     * @param registry the registry
+     * @since 0.3.0
+     */
+    public synchronized void bindTo(MeterRegistry registry) {
+        if (!metrics.containsKey(registry)) {
+            CertificateMetrics gauges =
+                    new CertificateMetrics(registry, system.settings().config().getString("murmuration.node"));
+            system.registerOnTermination(() -> gauges.show(List.of()));
+            metrics.put(registry, gauges);
+            gauges.show(loaded.watched());
+        }
+    }
+
     private Loaded load(Credentials credentials) {
         credentials.requireValidForNode();
         Engines engines = Engines.load(system, settings, credentials);
@@ -110,37 +181,42 @@ public final class NodeTls implements Extension {
             throw new IllegalArgumentException("The TLS files changed while they were being loaded. Try again.");
         }
         LOG.info("Loaded the TLS certificate {} {}", settings.certificate(), credentials);
-        return new Loaded(credentials, engines);
+        List<CertificateExpiry> watched = Stream.of(
+                        CertificateExpiry.of("certificate", settings.certificate(), credentials.chain()),
+                        CertificateExpiry.of("ca", settings.ca(), credentials.authorities()))
+                .flatMap(certificates -> certificates.stream()
+                        .distinct()
+                        .sorted(Comparator.comparing(CertificateExpiry::dueAt))
+                        .limit(WATCHED_MAX))
+                .sorted(Comparator.comparing(CertificateExpiry::dueAt))
+                .toList();
+        return new Loaded(credentials, engines, watched);
     }
 
     private synchronized void reload() {
+        List<String> problems = new ArrayList<>();
         try {
             Credentials found = settings.read();
             if (!found.equals(loaded.credentials())) {
                 loaded = load(found);
-                lastWarning = "";
+                metrics.values().forEach(gauges -> gauges.show(loaded.watched()));
             }
-            warnOfExpiry(found.certificate());
         } catch (RuntimeException unusable) {
-            warn("Cannot reload the TLS files; still using " + loaded.credentials() + ". " + unusable.getMessage());
+            problems.add(
+                    "Cannot reload the TLS files; still using " + loaded.credentials() + ". " + unusable.getMessage());
         }
+        warnings().forEach(warning -> problems.add(warning.sentence()));
+        log(problems);
     }
 
-    /** Warns in the last tenth of the lifetime. Automatic renewal usually happens when a third is left. */
-    private void warnOfExpiry(X509Certificate certificate) {
-        Instant expiry = certificate.getNotAfter().toInstant();
-        Duration lifetime = Duration.between(certificate.getNotBefore().toInstant(), expiry);
-        if (Instant.now().isAfter(expiry.minus(lifetime.dividedBy(10)))) {
-            warn("The TLS certificate " + settings.certificate() + " expires at " + expiry + ". Renew it.");
-        }
-    }
-
-    private void warn(String warning) {
+    private void log(List<String> problems) {
         Instant now = Instant.now();
-        if (!warning.equals(lastWarning) || now.isAfter(lastWarningAt.plus(WARNING_INTERVAL))) {
-            LOG.warn("{}", warning);
-            lastWarning = warning;
-            lastWarningAt = now;
+        warned.keySet().retainAll(problems);
+        for (String problem : problems) {
+            if (now.isAfter(warned.getOrDefault(problem, Instant.EPOCH).plus(WARNING_INTERVAL))) {
+                LOG.warn("{}", problem);
+                warned.put(problem, now);
+            }
         }
     }
 }

@@ -65,16 +65,26 @@ public final class TestAuthority {
 
     /** Creates a root authority. */
     public TestAuthority(String name) {
+        this(name, tomorrow());
+    }
+
+    /** Creates a root authority that is valid for the two days before its expiry. */
+    public TestAuthority(String name, Instant expiry) {
         this.name = name;
         this.root = this;
-        this.certificate = sign(name, keys, tomorrow());
+        this.certificate = sign(name, keys, expiry);
     }
 
     /** Creates an intermediate authority. */
     public TestAuthority(String name, TestAuthority parent) {
+        this(name, parent, tomorrow());
+    }
+
+    /** Creates an intermediate authority that is valid for the two days before its expiry. */
+    public TestAuthority(String name, TestAuthority parent, Instant expiry) {
         this.name = name;
         this.root = parent.root;
-        this.certificate = parent.sign(name, keys, tomorrow());
+        this.certificate = parent.sign(name, keys, expiry);
         intermediates.add(certificate);
         intermediates.addAll(parent.intermediates);
     }
@@ -161,7 +171,7 @@ public final class TestAuthority {
         }
     }
 
-    private static void write(Path file, List<?> objects) {
+    static void write(Path file, List<?> objects) {
         StringWriter text = new StringWriter();
         try {
             try (JcaPEMWriter pem = new JcaPEMWriter(text)) {

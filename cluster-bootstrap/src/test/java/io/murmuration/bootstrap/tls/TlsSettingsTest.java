@@ -13,8 +13,10 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -143,6 +145,29 @@ final class TlsSettingsTest {
                 "does not permit use for TLS server authentication");
         TestAuthority.trust(node.ca(), new TestAuthority("other"));
         refused(config(node), "issued by CN=ca, and the CA file has [CN=other]");
+    }
+
+    @Test
+    void namesAnIntermediateThatIsNotValidNow() {
+        Instant past = Instant.now().minusSeconds(60);
+        Identity late = new TestAuthority("old", authority, past).issue(directory, "late");
+        Identity early = new TestAuthority("new", authority, past.plus(Duration.ofDays(3))).issue(directory, "early");
+
+        refused(config(late), "intermediate certificate CN=old in " + late.certificate() + " expired at");
+        refused(config(early), "intermediate certificate CN=new in " + early.certificate() + " is not valid before");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RSA", "EC"})
+    void namesAChainThatIsOutOfOrder(String algorithm) {
+        TestAuthority issuer = new TestAuthority("lower", new TestAuthority("upper", authority));
+        Identity identity = issuer.issue(directory, "n2", algorithm, tomorrow());
+        List<X509Certificate> chain = PemFiles.certificates("certificate", identity.certificate());
+
+        TestAuthority.write(identity.certificate(), List.of(chain.get(2), chain.get(1), chain.get(0)));
+        refused(config(identity), "is in reverse order", "certificate 3 of 3 (CN=n2)");
+        TestAuthority.write(identity.certificate(), List.of(chain.get(1), chain.get(0), chain.get(2)));
+        refused(config(identity), "is in the wrong order", "certificate 2 of 3 (CN=n2)");
     }
 
     private Config with(String settings) {
