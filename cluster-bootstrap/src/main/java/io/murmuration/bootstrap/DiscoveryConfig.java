@@ -19,6 +19,7 @@ final class DiscoveryConfig {
     private static final String AUTO = "auto";
     private static final String STATIC = "static";
     private static final String CONFIG = "config";
+    private static final String AGGREGATE = "aggregate";
     private static final String PEKKO_DNS = "pekko-dns";
     private static final String BOOTSTRAP = "pekko.management.cluster.bootstrap.";
     private static final String LOOKUP = BOOTSTRAP + "contact-point-discovery.";
@@ -64,6 +65,11 @@ final class DiscoveryConfig {
     /** Whether a configuration that {@link NodeConfig} has loaded uses discovery. */
     static boolean isEnabled(Config loaded) {
         return !List.of(AUTO, STATIC).contains(loaded.getString(METHOD));
+    }
+
+    /** Whether a configuration that {@link NodeConfig} has loaded uses DNS discovery. */
+    static boolean usesDns(Config loaded) {
+        return loaded.getString(METHOD).equals(PEKKO_DNS);
     }
 
     boolean enabled() {
@@ -125,6 +131,10 @@ final class DiscoveryConfig {
         keys.put(BOOTSTRAP + "contact-point.filter-on-fallback-port", !method.equals(CONFIG));
         // With the default, a contact point that was down for a while is not probed again for up to 2 minutes.
         keys.put("pekko.http.host-connection-pool.max-connection-backoff", "2s");
+        if (method.equals(PEKKO_DNS) || method.equals(AGGREGATE)) {
+            // Pekko would repeat an answer for its whole TTL, however often the node looks the service up.
+            keys.put("pekko.io.dns.async-dns.positive-ttl", "1s");
+        }
         if (all.getString(METHOD).equals("kubernetes-api")) {
             // Pods have DNS names only if the cluster's DNS server is configured for that.
             keys.put("pekko.discovery.kubernetes-api.use-raw-ip", true);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.actor.node.DiscoveredNodes;
 import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -204,7 +205,11 @@ final class NodeLocator extends AbstractActorWithTimers {
     }
 
     private String uri(ResolvedTarget target) {
-        String host = target.host();
+        // An SRV record names a host, whose old address the JVM may have cached.
+        String host = target.getAddress()
+                .filter(address -> DiscoveryConfig.usesDns(system.settings().config()))
+                .map(InetAddress::getHostAddress)
+                .orElse(target.host());
         boolean bareIpv6 = host.contains(":") && !host.startsWith("[");
         return (https.isPresent() ? "https://" : "http://") + (bareIpv6 ? "[" + host + "]" : host) + ":" + port(target)
                 + "/" + settings.getManagementBasePath().map(base -> base + "/").orElse("") + IdentityRoute.PATH;

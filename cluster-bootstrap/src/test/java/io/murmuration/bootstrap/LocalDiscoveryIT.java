@@ -13,7 +13,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.discovery.Discovery;
+import org.apache.pekko.discovery.Lookup;
+import org.apache.pekko.discovery.ServiceDiscovery;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,6 +103,38 @@ final class LocalDiscoveryIT {
             result(nodes.remove("n2").stop());
 
             assertThat(add(replicas.get(3))).isEqualTo(1);
+        }
+    }
+
+    /** The second node looks nothing up. The JVM resolves the SRV record's host to an address that nobody uses. */
+    @Test
+    void findsANodeAtANewAddressBeforeTheTtlOfTheOldOneEnds() throws IOException {
+        List<Integer> ports = FreePorts.take(3);
+        String service = "_management._tcp.sum.test";
+        String srv = "--srv-host=" + service + ",localhost," + ports.get(1);
+        try (Dnsmasq dns = new Dnsmasq(directory)) {
+            dns.serve(List.of("--local-ttl=3600", srv, "--host-record=localhost,127.0.0.6"));
+            List<String> options = new ArrayList<>(dns.options());
+            options.addAll(List.of("--discovery", "dns", "--discovery-service", service, "--advertise", "127.0.0.1:0"));
+            options.add("-Dpekko.management.http.port=" + ports.get(0));
+            Replica<Long> first = start("n1", "n1,n2", options);
+            ServiceDiscovery discovery = Discovery.get(
+                            Objects.requireNonNull(nodes.get("n1")).system())
+                    .loadServiceDiscovery("pekko-dns");
+            assertThat(result(discovery.lookup(Lookup.parseSrv(service), Installation.LONG))
+                            .getAddresses())
+                    .hasSize(1);
+
+            dns.serve(List.of("--local-ttl=3600", srv, "--host-record=localhost,127.0.0.7"));
+            start(
+                    "n2",
+                    "n1,n2",
+                    List.of(
+                            "--addresses",
+                            "n2=127.0.0.7:" + ports.get(2),
+                            "-Dpekko.management.http.port=" + ports.get(1)));
+
+            assertThat(add(first)).isEqualTo(1);
         }
     }
 
