@@ -23,6 +23,7 @@ final class DiscoveryConfig {
     private static final String PEKKO_DNS = "pekko-dns";
     private static final String BOOTSTRAP = "pekko.management.cluster.bootstrap.";
     private static final String LOOKUP = BOOTSTRAP + "contact-point-discovery.";
+    private static final String REQUIRED = LOOKUP + "required-contact-point-nr";
     private static final String SEED_NODES = "pekko.cluster.seed-nodes";
     private static final String MANAGEMENT = "murmuration.bootstrap.management";
     private static final String EXTENSIONS = "pekko.extensions";
@@ -70,6 +71,11 @@ final class DiscoveryConfig {
     /** Whether a configuration that {@link NodeConfig} has loaded uses DNS discovery. */
     static boolean usesDns(Config loaded) {
         return loaded.getString(METHOD).equals(PEKKO_DNS);
+    }
+
+    /** Whether a loaded configuration asks for a majority, and not for a number that the application has chosen. */
+    static boolean requiresMajority(Config loaded) {
+        return loaded.getValue(REQUIRED).origin().description().equals(ORIGIN);
     }
 
     boolean enabled() {
@@ -120,10 +126,8 @@ final class DiscoveryConfig {
         // An application that configures Pekko itself may rely on Pekko's rules for forming a cluster.
         if (!followsPekko) {
             keys.put(BOOTSTRAP + "new-cluster-enabled", all.getBoolean("murmuration.bootstrap.storage"));
-            // Any majority may form the cluster, and two majorities overlap.
-            keys.put(
-                    LOOKUP + "required-contact-point-nr",
-                    all.getStringList("murmuration.members").size() / 2 + 1);
+            // Any majority may form the cluster, and two majorities overlap. RetryingJoinDecider allows for growth.
+            keys.put(REQUIRED, all.getStringList("murmuration.members").size() / 2 + 1);
             keys.put(LOOKUP + "contact-with-all-contact-points", false);
             useArteryHost(keys, "bind.hostname", "bind-hostname");
         }

@@ -35,6 +35,7 @@ import scala.jdk.javaapi.FutureConverters;
  *   <li>It compares contact points by the Artery address that they report. A node therefore recognizes itself under any
  *       host name, and behind a port mapping.
  *   <li>If it need not wait for all contact points, it forms a cluster only with the votes of the required number.
+ *       Unless the application has set that number, it is at least a majority of the nodes that discovery lists.
  * </ul>
  *
  * @since 0.2.0
@@ -103,9 +104,41 @@ public final class RetryingJoinDecider extends LowestAddressJoinDecider {
                 .map(SeedNodesObservation::sourceAddress)
                 .distinct()
                 .toList();
-        int required = settings.getContactPointDiscoveryRequiredContactPointsNr();
+        int required = requiredVotes(info, voters.size());
+        if (voters.size() < required) {
+            pekkoLog.info(
+                    "Not forming a cluster: {} nodes answer, and a majority of those that discovery lists is {}.",
+                    voters.size(),
+                    required);
+            return KeepProbing$.MODULE$.asCompletedFuture();
+        }
         return FutureConverters.asScala(FormationVoter.countVotes(system, voters)
                 .thenApply(votes -> votes >= required ? decision : KeepProbing$.MODULE$));
+    }
+
+    /** The configured number counts only the initial members, which after growth may be a minority. */
+    private int requiredVotes(SeedNodesInformation info, int answering) {
+        int configured = settings.getContactPointDiscoveryRequiredContactPointsNr();
+        if (!DiscoveryConfig.requiresMajority(system.settings().config())) {
+            return configured;
+        }
+        // One node may be listed several times: with IPv4 and IPv6, or under names that all answer.
+        List<ResolvedTarget> targets = info.getContactPoints().stream()
+                .map(target -> new ResolvedTarget(target.host(), target.port(), Option.empty()))
+                .distinct()
+                .toList();
+        int ipv4 = countHosts(targets, "[0-9.]+");
+        int ipv6 = countHosts(targets, ".*:.*");
+        int silent =
+                info.getContactPoints().size() - info.getSeedNodesObservations().size();
+        int nodes = Math.min(targets.size() - Math.min(ipv4, ipv6), answering + silent);
+        return Math.max(configured, nodes / 2 + 1);
+    }
+
+    private static int countHosts(List<ResolvedTarget> targets, String pattern) {
+        return (int) targets.stream()
+                .filter(target -> target.host().matches(pattern))
+                .count();
     }
 
     /** Returns the lowest contact point only if it is this node, and without a port, so that it matches. */

@@ -73,6 +73,10 @@ final class DiscoveryConfigTest {
         assertThat(load(listed + " --members n1").getInt(required)).isEqualTo(1);
         assertThat(load(listed + " --members n1,n2,n3,n4").getInt(required)).isEqualTo(3);
         assertThat(load(listed + " -D" + required + "=3").getInt(required)).isEqualTo(3);
+        assertThat(DiscoveryConfig.requiresMajority(load(listed))).isTrue();
+        assertThat(DiscoveryConfig.requiresMajority(load(listed + " -D" + required + "=2")))
+                .isFalse();
+        assertThat(DiscoveryConfig.requiresMajority(load(FOR_BOOTSTRAP))).isFalse();
         assertThat(load(listed).getBoolean(BOOTSTRAP + "new-cluster-enabled")).isTrue();
         assertThat(load(listed + " -Dmurmuration.bootstrap.storage=off").getBoolean(BOOTSTRAP + "new-cluster-enabled"))
                 .isFalse();

@@ -2,14 +2,16 @@ package io.murmuration.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Cluster;
@@ -20,6 +22,7 @@ import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrapSettings;
 import org.apache.pekko.management.cluster.bootstrap.JoinDecision;
 import org.apache.pekko.management.cluster.bootstrap.JoinSelf$;
 import org.apache.pekko.management.cluster.bootstrap.KeepProbing$;
+import org.apache.pekko.management.cluster.bootstrap.LowestAddressJoinDecider;
 import org.apache.pekko.management.cluster.bootstrap.SeedNodesInformation;
 import org.apache.pekko.management.cluster.bootstrap.SeedNodesObservation;
 import org.junit.jupiter.api.AfterEach;
@@ -31,23 +34,17 @@ import scala.jdk.javaapi.FutureConverters;
 
 /** Three nodes, sorted by address, whose probes have found no cluster. */
 final class RetryingJoinDeciderTest {
-    private static final String SETTINGS = """
-            pekko.actor.provider = cluster
-            pekko.cluster.jmx.enabled = off
-            pekko.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-            pekko.management.cluster.bootstrap.contact-point-discovery {
-              discovery-method = config
-              required-contact-point-nr = 2
-              contact-with-all-contact-points = off
-            }
-            """;
+    /** With Pekko's own decider, because each test creates those that it needs. */
+    private static final String OPTIONS = "--node n1 --members n1,n2,n3 --advertise 127.0.0.1:0 --contact-points"
+            + " 127.0.0.1:1 -Dpekko.management.cluster.bootstrap.join-decider.class="
+            + LowestAddressJoinDecider.class.getName();
 
     private final List<ActorSystem> nodes = new ArrayList<>();
 
     @BeforeEach
     void start() {
         for (int i = 0; i < 3; i++) {
-            nodes.add(ActorSystem.create("formation", ConfigFactory.load(ConfigFactory.parseString(SETTINGS))));
+            nodes.add(ActorSystem.create("formation", NodeConfig.load(Map.of(), OPTIONS.split(" "))));
         }
         nodes.sort(Comparator.comparing(RetryingJoinDeciderTest::address, Address.addressOrdering()));
         // A first handshake may take longer than a vote, and silence counts as consent.
@@ -78,25 +75,52 @@ final class RetryingJoinDeciderTest {
         assertThat(decide(decider(nodes.get(0)), nodes)).isEqualTo(JoinSelf$.MODULE$);
     }
 
+    @Test
+    void afterGrowthTheMajorityIsThatOfTheListedNodes() {
+        List<RetryingJoinDecider> deciders =
+                nodes.stream().map(RetryingJoinDeciderTest::decider).toList();
+
+        assertThat(decide(deciders.get(1), nodes.subList(1, 3), "127.0.0.2", "127.0.0.3", "127.0.0.4"))
+                .isEqualTo(KeepProbing$.MODULE$);
+        assertThat(decide(deciders.get(0), nodes, "127.0.0.2", "127.0.0.3")).isEqualTo(JoinSelf$.MODULE$);
+    }
+
+    @Test
+    void aNodeThatIsListedTwiceCountsOnce() {
+        RetryingJoinDecider decider = decider(nodes.get(0));
+        nodes.subList(1, 3).forEach(FormationVoter::start);
+        ActorSystem first = nodes.get(0);
+        ActorSystem second = nodes.get(1);
+
+        assertThat(decide(decider, List.of(first, second), "127.0.0.2", "fd00::1", "fd00::2", "fd00::3"))
+                .isEqualTo(JoinSelf$.MODULE$);
+        assertThat(decide(decider, List.of(first, second, first, second), "127.0.0.2"))
+                .isEqualTo(JoinSelf$.MODULE$);
+    }
+
     private static RetryingJoinDecider decider(ActorSystem node) {
         ClusterBootstrap.get(node).setSelfContactPoint(Uri.apply("http://127.0.0.1:1"));
         return new RetryingJoinDecider(
                 node, new ClusterBootstrapSettings(node.settings().config(), node.log()));
     }
 
-    private static JoinDecision decide(RetryingJoinDecider decider, List<ActorSystem> answering) {
+    /** The decider probes nothing itself, so the contact points are only names. */
+    private static JoinDecision decide(RetryingJoinDecider decider, List<ActorSystem> answering, String... silent) {
         LocalDateTime now = LocalDateTime.of(2026, 1, 1, 0, 0);
-        Set<SeedNodesObservation> seen = answering.stream()
-                .map(node -> new SeedNodesObservation(now, target(node), address(node), asScala(Set.of())))
+        Set<SeedNodesObservation> seen = new HashSet<>();
+        for (ActorSystem node : answering) {
+            seen.add(new SeedNodesObservation(now, target("127.0.1." + seen.size()), address(node), asScala(Set.of())));
+        }
+        Set<ResolvedTarget> targets = Stream.concat(
+                        seen.stream().map(SeedNodesObservation::contactPoint),
+                        Stream.of(silent).map(RetryingJoinDeciderTest::target))
                 .collect(Collectors.toSet());
-        Set<ResolvedTarget> targets =
-                seen.stream().map(SeedNodesObservation::contactPoint).collect(Collectors.toSet());
         return Installation.result(FutureConverters.asJava(
                 decider.decide(new SeedNodesInformation(now, now.minusMinutes(1), asScala(targets), asScala(seen)))));
     }
 
-    private static ResolvedTarget target(ActorSystem node) {
-        return new ResolvedTarget("127.0.0.1", address(node).port(), Option.empty());
+    private static ResolvedTarget target(String host) {
+        return new ResolvedTarget(host, Option.empty(), Option.empty());
     }
 
     private static Address address(ActorSystem node) {
