@@ -1,4 +1,6 @@
-# Scrapes nodes that have TLS on. Prometheus needs a client certificate from a CA that the management port trusts.
+# Scrapes nodes that have TLS on. Give Prometheus a certificate from the nodes' read-only CA (--read-only-ca).
+# For a read-only token instead, remove cert_file and key_file, and add this to the job:
+#   authorization: {credentials_file: /etc/prometheus/murmuration/token}
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

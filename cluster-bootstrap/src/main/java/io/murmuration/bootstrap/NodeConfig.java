@@ -62,7 +62,9 @@ public final class NodeConfig {
             Map.entry("--contact-points", DiscoveryConfig.CONTACT_POINTS),
             Map.entry("--tls-certificate", "murmuration.tls.certificate"),
             Map.entry("--tls-key", "murmuration.tls.key"),
-            Map.entry("--tls-ca", "murmuration.tls.ca")));
+            Map.entry("--tls-ca", "murmuration.tls.ca"),
+            Map.entry("--read-only-ca", "murmuration.admin.read-only-ca"),
+            Map.entry("--tokens-file", "murmuration.admin.tokens-file")));
 
     /** A valid node name. Names are used in file names, actor paths, roles and HOCON keys. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
@@ -79,8 +81,8 @@ public final class NodeConfig {
      *     {@code --data-dir DIR}, {@code --zone ZONE}, {@code --bootstrap} (for {@code murmuration.found = once}),
      *     {@code --advertise HOST[:PORT]}, {@code --bind HOST[:PORT]}, {@code --discovery METHOD},
      *     {@code --discovery-service NAME}, {@code --contact-points host:port,host:port}, {@code --tls-certificate
-     *     PEM}, {@code --tls-key PEM}, {@code --tls-ca PEM}, and {@code -Dkey=value} for any other key; later options
-     *     override earlier ones
+     *     PEM}, {@code --tls-key PEM}, {@code --tls-ca PEM}, {@code --read-only-ca PEM}, {@code --tokens-file FILE},
+     *     and {@code -Dkey=value} for any other key; later options override earlier ones
      * @return the complete configuration
      * @throws NodeStartException if an option is unknown, or a value is missing or invalid; the message gives the
      *     remedy

@@ -111,9 +111,15 @@ final class MonitoringIT {
     void prometheusScrapesOverTlsAndEvaluatesEveryQueryAndAlert() throws Exception {
         requireProgram("prometheus");
         TestAuthority authority = new TestAuthority("cluster");
-        TestAuthority.Identity client = authority.issue(folder, "prometheus");
-        Replica<Long> replica =
-                startTwoMembers(n -> authority.issue(folder, "n" + n).options());
+        TestAuthority readers = new TestAuthority("readers");
+        TestAuthority.Identity client = readers.issue(folder, "prometheus");
+        TestAuthority.trust(client.ca(), authority);
+        TestAuthority.trust(folder.resolve("readers.crt"), readers);
+        Replica<Long> replica = startTwoMembers(n -> Stream.concat(
+                        authority.issue(folder, "n" + n).options().stream(),
+                        Stream.of(
+                                "--read-only-ca", folder.resolve("readers.crt").toString()))
+                .toList());
         startPrometheus(Files.readString(MONITORING.resolve("prometheus-tls.yml"))
                 .replace("/etc/prometheus/murmuration/ca.crt", client.ca().toString())
                 .replace(

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -39,6 +39,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);
     private static final Set<String> ROOTS =
             Set.of("groups", "services", "explain", "drain", "undrain", "operations", "backups", "console");
+    private static final AttributeKey<String> CALLER = AttributeKey.create("murmuration-caller", String.class);
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
     private static final Duration DOWNLOAD_STALL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -86,10 +87,11 @@ public final class AdminRoutes implements ManagementRouteProvider {
             return Directives.encodeResponse(() ->
                     Routing.respond(() -> files.serve(request, path.subList(1, path.size()))));
         }
-        Supplier<Route> served = () -> Routing.respond(() -> serve(request, path));
         // The result of an operation may name a backup.
         boolean open = request.method().equals(HttpMethods.GET) && !path.get(0).equals("operations");
-        return open ? Directives.encodeResponse(served) : access.requireAdmin(served);
+        return open
+                ? Directives.encodeResponse(() -> Routing.respond(() -> serve(request, path)))
+                : access.identifyAdmin(who -> Routing.respond(() -> serve(request.addAttribute(CALLER, who), path)));
     }
 
     private CompletionStage<HttpResponse> serve(HttpRequest request, List<String> path) {
@@ -176,10 +178,11 @@ public final class AdminRoutes implements ManagementRouteProvider {
                 () -> RequestBody.read(request, Materializer.matFromSystem(system))
                         .thenCompose(body -> {
                             LOG.info(
-                                    "[{}] admin request path={} body={}",
+                                    "[{}] admin request path={} body={} {}",
                                     node.name(),
                                     request.getUri().getPathString(),
-                                    body);
+                                    body,
+                                    request.getAttribute(CALLER).orElseThrow());
                             return handler.apply(body);
                         }));
     }

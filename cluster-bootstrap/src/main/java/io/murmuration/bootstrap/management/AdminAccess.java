@@ -3,58 +3,75 @@ package io.murmuration.bootstrap.management;
 import com.typesafe.config.Config;
 import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Restricts routes of the management port to administrators: clients with a trusted certificate or the admin token.
- * Immutable.
+ * Restricts routes of the management port to administrators: clients with a certificate from the cluster's CA, or with
+ * an admin token. Thread-safe.
  *
  * @since 0.2.0
  */
 public final class AdminAccess {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminAccess.class);
     private static final String KEY = "murmuration.admin.token";
     private static final String VARIABLE = "MURMURATION_ADMIN_TOKEN";
 
-    /** The syntax of a bearer token (RFC 6750, section 2.1). */
-    private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
+    /** With TLS, a request passes the port's guard and then that of its route. */
+    private static final AttributeKey<Boolean> LOGGED = AttributeKey.create("murmuration-logged", Boolean.class);
 
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(\\S+)");
 
     private static final Pattern BASIC = Pattern.compile("(?i)Basic +(\\S+)");
 
     /** Empty if no token is configured. */
-    private final byte[] token;
+    private final String token;
 
+    private final Optional<TokensFile> tokens;
     private final boolean tls;
 
-    private AdminAccess(String token, boolean tls) {
-        this.token = token.getBytes(StandardCharsets.UTF_8);
+    private AdminAccess(String token, Optional<TokensFile> tokens, boolean tls) {
+        this.token = token;
+        this.tokens = tokens;
         this.tls = tls;
     }
 
     /**
      * Reads the rules. The token is {@code murmuration.admin.token} or, if that is empty, the environment variable
-     * {@code MURMURATION_ADMIN_TOKEN}. Whitespace around it is ignored.
+     * {@code MURMURATION_ADMIN_TOKEN}. Whitespace around it is ignored. Further tokens come from
+     * {@code murmuration.admin.tokens-file}, which may change at any time.
      *
      * @param config the complete configuration
      * @return the rules
-     * @throws IllegalArgumentException if the token cannot be sent in an HTTP header
+     * @throws IllegalArgumentException if the token cannot be sent in an HTTP header, or the file is invalid
      */
     public static AdminAccess of(Config config) {
         return of(config, System.getenv());
@@ -65,45 +82,141 @@ public final class AdminAccess {
         String configured = config.hasPath(KEY) ? config.getString(KEY).strip() : "";
         String token =
                 configured.isEmpty() ? environment.getOrDefault(VARIABLE, "").strip() : configured;
-        if (!token.isEmpty() && !TOKEN.matcher(token).matches()) {
+        if (!token.isEmpty() && !TokensFile.TOKEN.matcher(token).matches()) {
             throw new IllegalArgumentException("The admin token in " + (configured.isEmpty() ? VARIABLE : KEY)
                     + " is not a valid bearer token. Use only letters, digits and -._~+/, with = only at the end, for"
                     + " example the output of: openssl rand -hex 32");
         }
-        return new AdminAccess(token, TlsSettings.from(config).isPresent());
+        String file = config.hasPath(TokensFile.KEY) ? config.getString(TokensFile.KEY) : "";
+        Optional<TokensFile> tokens = file.isBlank() ? Optional.empty() : Optional.of(new TokensFile(Path.of(file)));
+        return new AdminAccess(token, tokens, TlsSettings.from(config).isPresent());
     }
 
     /**
-     * Runs a route only for administrators. Other clients get 401, or 403 if the node has neither a token nor TLS, with
-     * the body {@code {"error": "..."}}. Use it inside the directives that match the path, because it never rejects.
+     * Runs a route only for administrators, and logs who has asked unless the method is GET or HEAD. Other clients get
+     * 401, or 403 if their credentials are read-only or the node has neither a token nor TLS, with the body
+     * {@code {"error": "..."}}. Use it inside the directives that match the path, because it never rejects.
      *
      * @param inner the route to protect
      * @return the protected route
      */
     public Route requireAdmin(Supplier<Route> inner) {
-        return Directives.extractRequest(request -> {
-            Optional<String> presented = bearerToken(request);
-            if (hasCertificate(request) || presented.filter(this::isToken).isPresent()) {
+        return identifyAdmin(who -> Directives.extractRequest(request -> {
+            if (isRead(request) || request.getAttribute(LOGGED).isPresent()) {
                 return inner.get();
             }
-            return Directives.complete(refusal(presented.isPresent()));
-        });
+            LOG.info("admin request method={} path={} {}", request.method().value(), pathOf(request), who);
+            return Directives.mapRequest(passed -> passed.addAttribute(LOGGED, true), inner);
+        }));
     }
 
     /**
-     * Like {@link #requireAdmin}, but also accepts the token as the password of HTTP Basic, and has a browser ask for
-     * it. Only for routes that change nothing, because a browser adds that password to requests from other sites too.
+     * Like {@link #requireAdmin}, for a route that logs its actions itself.
+     *
+     * @param inner creates the route from a description of the client, such as {@code by=token:alice from=10.0.0.9}
+     * @return the protected route
+     * @since 0.3.0
+     */
+    public Route identifyAdmin(Function<String, Route> inner) {
+        return Directives.extractActorSystem(system -> Directives.extractRequest(request -> {
+            Optional<String> presented = bearerToken(request);
+            List<Caller> callers = callers(system, request, presented);
+            if (callers.isEmpty()) {
+                return Directives.complete(refusal(presented.isPresent()));
+            }
+            String who = describe(callers, request);
+            if (callers.stream().anyMatch(Caller::admin)) {
+                return inner.apply(who);
+            }
+            LOG.info(
+                    "refused a request (read-only credentials) method={} path={} {}",
+                    request.method().value(),
+                    pathOf(request),
+                    who);
+            return Directives.complete(error(
+                    StatusCodes.FORBIDDEN,
+                    "These credentials are read-only. This request needs an admin token"
+                            + (tls ? " or a client certificate from the cluster's CA." : ".")));
+        }));
+    }
+
+    /** Runs a route for any valid credential. Only for routes that change nothing. */
+    Route requireReader(Supplier<Route> inner) {
+        return Directives.extractActorSystem(system -> Directives.extractRequest(request -> {
+            Optional<String> presented = bearerToken(request);
+            return callers(system, request, presented).isEmpty()
+                    ? Directives.complete(refusal(presented.isPresent()))
+                    : inner.get();
+        }));
+    }
+
+    /**
+     * Like {@link #requireReader}, but also accepts a token as the password of HTTP Basic, and has a browser ask for
+     * it. A browser adds that password to requests from other sites too.
      */
     Route requireViewer(Supplier<Route> inner) {
-        return Directives.extractRequest(request -> {
+        return Directives.extractActorSystem(system -> Directives.extractRequest(request -> {
             Optional<String> presented = bearerToken(request).or(() -> basicPassword(request));
-            if (hasCertificate(request) || presented.filter(this::isToken).isPresent()) {
+            if (!callers(system, request, presented).isEmpty()) {
                 return inner.get();
             }
             HttpResponse refusal = refusal(presented.isPresent());
             RawHeader basic = RawHeader.create("WWW-Authenticate", "Basic realm=\"murmuration\"");
-            return Directives.complete(token.length == 0 ? refusal : refusal.addHeader(basic));
-        });
+            return Directives.complete(hasTokens() ? refusal.addHeader(basic) : refusal);
+        }));
+    }
+
+    static boolean isRead(HttpRequest request) {
+        return request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD);
+    }
+
+    /** Percent-encoded, and so safe to log. */
+    private static String pathOf(HttpRequest request) {
+        return request.getUri().getPathString();
+    }
+
+    private static String describe(List<Caller> callers, HttpRequest request) {
+        return "by=" + callers.stream().map(Caller::name).collect(Collectors.joining(",")) + " from="
+                + request.getAttribute(AttributeKeys.remoteAddress)
+                        .flatMap(RemoteAddress::getAddress)
+                        .map(InetAddress::getHostAddress)
+                        .orElse("unknown");
+    }
+
+    /** The valid credentials of a request: its certificate, its token, both or none. */
+    private List<Caller> callers(ActorSystem system, HttpRequest request, Optional<String> presented) {
+        List<Caller> callers = new ArrayList<>();
+        request.getAttribute(AttributeKeys.sslSession)
+                .flatMap(info -> certified(system, info.getSession()))
+                .ifPresent(callers::add);
+        presented.flatMap(this::holder).ifPresent(callers::add);
+        return callers;
+    }
+
+    private Optional<Caller> certified(ActorSystem system, SSLSession session) {
+        if (!tls || NodeTls.peerProblem(session).isPresent()) {
+            return Optional.empty();
+        }
+        boolean admin = NodeTls.hasFullAccess(system, session);
+        if (!admin && !NodeTls.get(system).isReader(session)) {
+            return Optional.empty();
+        }
+        try {
+            String subject = session.getPeerPrincipal().getName().replaceAll("\\p{Cc}", "?");
+            return Optional.of(new Caller("certificate:\"" + subject + "\"", admin));
+        } catch (SSLPeerUnverifiedException anonymous) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Caller> holder(String presented) {
+        return !token.isEmpty() && TokensFile.matches(presented, token)
+                ? Optional.of(new Caller("admin-token", true))
+                : tokens.flatMap(file -> file.find(presented));
+    }
+
+    private boolean hasTokens() {
+        return !token.isEmpty() || tokens.isPresent();
     }
 
     /** Ignores the user name. */
@@ -117,13 +230,6 @@ public final class AdminAccess {
         }
     }
 
-    private boolean hasCertificate(HttpRequest request) {
-        return tls
-                && request.getAttribute(AttributeKeys.sslSession)
-                        .filter(info -> NodeTls.peerProblem(info.getSession()).isEmpty())
-                        .isPresent();
-    }
-
     private static Optional<String> bearerToken(HttpRequest request) {
         return credentials(request, BEARER);
     }
@@ -135,21 +241,20 @@ public final class AdminAccess {
                 .map(match -> match.group(1));
     }
 
-    /** The time taken depends only on the length of the first argument of isEqual, which the client knows. */
-    private boolean isToken(String presented) {
-        return token.length > 0 && MessageDigest.isEqual(presented.getBytes(StandardCharsets.UTF_8), token);
-    }
-
     private HttpResponse refusal(boolean tokenPresented) {
-        if (token.length == 0 && !tls) {
+        if (!hasTokens() && !tls) {
             return error(
                     StatusCodes.FORBIDDEN,
-                    "Admin operations are off on this node. Restart it with " + VARIABLE
+                    "Admin operations are off on this node. Restart it with " + VARIABLE + " or " + TokensFile.KEY
                             + " set, or with TLS (murmuration.tls).");
         }
         String problem;
-        if (token.length == 0) {
+        if (!hasTokens()) {
             problem = "This request needs a client certificate from the cluster's CA; this node has no admin token.";
+        } else if (tokens.isPresent()) {
+            problem = (tokenPresented ? "The token is wrong. " : "") + "This request needs "
+                    + (tls ? "a client certificate or " : "") + "a token from this node's " + TokensFile.KEY
+                    + ", sent as Authorization: Bearer TOKEN.";
         } else if (tokenPresented) {
             problem = "The admin token is wrong. Use the value of " + VARIABLE + " that this node was started with.";
         } else {

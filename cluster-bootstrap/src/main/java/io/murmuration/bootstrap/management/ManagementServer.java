@@ -9,14 +9,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLEngine;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.HttpsConnectionContext;
-import org.apache.pekko.http.javadsl.model.HttpMethod;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
@@ -26,13 +23,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts Pekko Management. With {@code murmuration.tls} set it serves HTTPS, and every route but the health checks
- * requires an {@linkplain AdminAccess administrator}.
+ * requires credentials: those of an {@linkplain AdminAccess administrator} unless the method is GET or HEAD.
  *
  * @since 0.2.0
  */
 public final class ManagementServer {
     private static final Logger LOG = LoggerFactory.getLogger(ManagementServer.class);
-    private static final Set<HttpMethod> READS = Set.of(HttpMethods.GET, HttpMethods.HEAD);
 
     private ManagementServer() {}
 
@@ -52,19 +48,23 @@ public final class ManagementServer {
             return management.start().thenApply(uri -> Done.done());
         }
         // PekkoManagement.start cannot guard the routes of other providers, so bind them here.
-        HttpsConnectionContext https = https(NodeTls.get(system));
+        HttpsConnectionContext https = ConnectionContext.httpsServer(NodeTls.get(system)::managementEngine);
         Route routes = management.getRoutes(settings -> settings.withHttpsConnectionContext(https));
         Set<String> open = healthCheckPaths(config);
-        Pattern console =
-                Pattern.compile(Pattern.quote(basePath(config)) + "murmuration/(console|groups|explain)(/.*)?");
+        String api = basePath(config) + "murmuration/";
+        Pattern console = Pattern.compile(Pattern.quote(api) + "(console|groups|explain)(/.*)?");
         Route guarded = Directives.extractRequest(request -> {
             String path = request.getUri().getPathString();
             if (open.contains(path)) {
                 return routes;
             }
-            boolean views =
-                    READS.contains(request.method()) && console.matcher(path).matches();
-            return views ? access.requireViewer(() -> routes) : access.requireAdmin(() -> routes);
+            if (!AdminAccess.isRead(request)) {
+                // The admin API logs its requests itself, with their bodies.
+                return path.startsWith(api) ? access.identifyAdmin(who -> routes) : access.requireAdmin(() -> routes);
+            }
+            return console.matcher(path).matches()
+                    ? access.requireViewer(() -> routes)
+                    : access.requireReader(() -> routes);
         });
         var http = management.settings();
         return Http.get(system)
@@ -76,15 +76,6 @@ public final class ManagementServer {
                     LOG.info("Bound Pekko Management (HTTPS) endpoint to: {}", binding.localAddress());
                     return Done.done();
                 });
-    }
-
-    /** Requests a client certificate without requiring one, because probes have none. */
-    private static HttpsConnectionContext https(NodeTls tls) {
-        return ConnectionContext.httpsServer(() -> {
-            SSLEngine engine = tls.serverEngine();
-            engine.setWantClientAuth(true);
-            return engine;
-        });
     }
 
     private static ServerSettings serverSettings(Config config) {

@@ -1,6 +1,8 @@
 package io.murmuration.bootstrap.tls;
 
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
@@ -41,6 +43,11 @@ public final class ArteryTls implements SSLEngineProvider {
 
     @Override
     public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
-        return NodeTls.peerProblem(session).map(Option::<Throwable>apply).orElse(Option.empty());
+        Optional<Exception> problem = NodeTls.peerProblem(session);
+        // Some JDKs resume a session of the management port here, without checking its certificate again.
+        if (problem.isEmpty() && !tls.hasFullAccess(session)) {
+            return Option.apply(new SSLPeerUnverifiedException("The certificate is not from the cluster's CA."));
+        }
+        return problem.map(Option::<Throwable>apply).orElse(Option.empty());
     }
 }

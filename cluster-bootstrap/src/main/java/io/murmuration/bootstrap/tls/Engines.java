@@ -3,8 +3,11 @@ package io.murmuration.bootstrap.tls;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.persistence.pekko.PekkoAssumption;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.ActorSystem;
@@ -26,13 +29,24 @@ interface Engines {
      * cipher suites.
      */
     static Engines load(ActorSystem system, TlsSettings settings, Credentials credentials) {
-        Config config = system.settings().config().getConfig("pekko.remote.artery.ssl.rotating-keys-engine");
+        Config config = engineSettings(system);
         boolean pekkoReads = credentials.key().getAlgorithm().equals("RSA")
                 && PemFiles.isSingleBlock(settings.certificate())
                 && PemFiles.isSingleBlock(settings.key())
                 && PemFiles.isSingleBlock(settings.ca());
         Supplier<Engines> jdk = () -> tried(jdk(credentials, config));
         return pekkoReads ? OWN_PROVIDER.attempt(() -> tried(pekko(system, settings, config)), jdk) : jdk.get();
+    }
+
+    /** Returns engines that trust further authorities. */
+    static Engines alsoTrusting(ActorSystem system, Credentials own, List<X509Certificate> further) {
+        List<X509Certificate> all =
+                Stream.concat(own.authorities().stream(), further.stream()).toList();
+        return tried(jdk(new Credentials(own.file(), own.chain(), own.key(), all), engineSettings(system)));
+    }
+
+    private static Config engineSettings(ActorSystem system) {
+        return system.settings().config().getConfig("pekko.remote.artery.ssl.rotating-keys-engine");
     }
 
     /** Pekko reads the files on first use. */

@@ -6,6 +6,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509TrustManager;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -58,7 +60,12 @@ public final class NodeTls implements Extension {
      */
     public record Warning(boolean expired, String sentence) {}
 
-    private record Loaded(Credentials credentials, Engines engines, List<CertificateExpiry> watched) {}
+    private record Loaded(
+            Credentials credentials,
+            List<X509Certificate> readOnly,
+            Engines engines,
+            Engines management,
+            List<CertificateExpiry> watched) {}
 
     private final ActorSystem system;
     private final TlsSettings settings;
@@ -73,7 +80,8 @@ public final class NodeTls implements Extension {
         this.settings = TlsSettings.from(system.settings().config())
                 .orElseThrow(() -> new IllegalArgumentException(
                         "TLS is not configured. Set certificate, key and ca under murmuration.tls."));
-        this.loaded = load(settings.read());
+        Credentials credentials = settings.read();
+        this.loaded = load(credentials, ReadOnlyCa.read(system.settings().config(), credentials));
     }
 
     /**
@@ -94,6 +102,62 @@ public final class NodeTls implements Extension {
      */
     public SSLEngine serverEngine() {
         return loaded.engines().create(false, "", -1);
+    }
+
+    /**
+     * Creates an engine for a connection to the management port. It also trusts the read-only authorities, and accepts
+     * a client without a certificate, such as a probe.
+     *
+     * @return the engine
+     * @since 0.3.0
+     */
+    public SSLEngine managementEngine() {
+        SSLEngine engine = loaded.management().create(false, "", -1);
+        engine.setWantClientAuth(true);
+        return engine;
+    }
+
+    /**
+     * Returns whether an authenticated peer may act as a node or an administrator.
+     *
+     * @param system the ActorSystem that has accepted the connection
+     * @param session a session without a {@linkplain #peerProblem problem}
+     * @return true if the cluster's CA has issued its certificate, or if the handshake trusts no other
+     * @since 0.3.0
+     */
+    public static boolean hasFullAccess(ActorSystem system, SSLSession session) {
+        return ReadOnlyCa.file(system.settings().config()).isEmpty()
+                || get(system).hasFullAccess(session);
+    }
+
+    boolean hasFullAccess(SSLSession session) {
+        Loaded current = loaded;
+        return current.readOnly().isEmpty() || isIssuedBy(current.credentials().authorities(), session);
+    }
+
+    /**
+     * Returns whether a read-only authority has issued the peer's certificate.
+     *
+     * @param session an established session
+     * @return false also if that authority has been removed since the handshake
+     * @since 0.3.0
+     */
+    public boolean isReader(SSLSession session) {
+        List<X509Certificate> authorities = loaded.readOnly();
+        return !authorities.isEmpty() && isIssuedBy(authorities, session);
+    }
+
+    private static boolean isIssuedBy(List<X509Certificate> authorities, SSLSession session) {
+        try {
+            X509Certificate[] chain = Arrays.stream(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toArray(X509Certificate[]::new);
+            X509TrustManager trust = SslContexts.trustManager(authorities);
+            trust.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+            return true;
+        } catch (SSLPeerUnverifiedException | CertificateException foreign) {
+            return false;
+        }
     }
 
     /**
@@ -174,31 +238,36 @@ public final class NodeTls implements Extension {
         }
     }
 
-    private Loaded load(Credentials credentials) {
+    private Loaded load(Credentials credentials, List<X509Certificate> readOnly) {
         credentials.requireValidForNode();
         Engines engines = Engines.load(system, settings, credentials);
+        Engines management = readOnly.isEmpty() ? engines : Engines.alsoTrusting(system, credentials, readOnly);
         if (!settings.read().equals(credentials)) {
             throw new IllegalArgumentException("The TLS files changed while they were being loaded. Try again.");
         }
         LOG.info("Loaded the TLS certificate {} {}", settings.certificate(), credentials);
         List<CertificateExpiry> watched = Stream.of(
                         CertificateExpiry.of("certificate", settings.certificate(), credentials.chain()),
-                        CertificateExpiry.of("ca", settings.ca(), credentials.authorities()))
+                        CertificateExpiry.of("ca", settings.ca(), credentials.authorities()),
+                        ReadOnlyCa.file(system.settings().config())
+                                .map(file -> CertificateExpiry.of("read-only-ca", file, readOnly))
+                                .orElse(List.of()))
                 .flatMap(certificates -> certificates.stream()
                         .distinct()
                         .sorted(Comparator.comparing(CertificateExpiry::dueAt))
                         .limit(WATCHED_MAX))
                 .sorted(Comparator.comparing(CertificateExpiry::dueAt))
                 .toList();
-        return new Loaded(credentials, engines, watched);
+        return new Loaded(credentials, readOnly, engines, management, watched);
     }
 
     private synchronized void reload() {
         List<String> problems = new ArrayList<>();
         try {
             Credentials found = settings.read();
-            if (!found.equals(loaded.credentials())) {
-                loaded = load(found);
+            List<X509Certificate> readOnly = ReadOnlyCa.read(system.settings().config(), found);
+            if (!found.equals(loaded.credentials()) || !readOnly.equals(loaded.readOnly())) {
+                loaded = load(found, readOnly);
                 metrics.values().forEach(gauges -> gauges.show(loaded.watched()));
             }
         } catch (RuntimeException unusable) {

@@ -79,6 +79,10 @@ public record TlsSettings(Path certificate, Path key, Path ca, Duration reloadIn
     public static Config configure(Config config) {
         Optional<TlsSettings> settings = from(config);
         if (settings.isEmpty()) {
+            if (ReadOnlyCa.file(config).isPresent()) {
+                throw new IllegalArgumentException(ReadOnlyCa.KEY + " is set, but TLS is off, so anyone may read. Set"
+                        + " certificate, key and ca under " + PREFIX + ", or remove it.");
+            }
             return config;
         }
         String transport = config.getString(TRANSPORT);
@@ -86,7 +90,9 @@ public record TlsSettings(Path certificate, Path key, Path ca, Duration reloadIn
             throw new IllegalArgumentException(PREFIX + " is set, but " + TRANSPORT + " is " + transport
                     + ", which has no TLS. Remove one of the two settings.");
         }
-        settings.get().read().requireValidForNode();
+        Credentials credentials = settings.get().read();
+        credentials.requireValidForNode();
+        var unused = ReadOnlyCa.read(config, credentials);
         // A service with static addresses may exclude pekko-discovery, without which ContactPointTls cannot be loaded.
         boolean hasDiscovery = config.hasPath("pekko.discovery.aggregate.class");
         return ConfigFactory.parseMap(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -12,24 +13,33 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
 import io.murmuration.bootstrap.NodeStartException;
+import io.murmuration.bootstrap.tls.ArteryTls;
 import io.murmuration.bootstrap.tls.SslContexts;
 import io.murmuration.bootstrap.tls.TestAuthority;
 import io.murmuration.bootstrap.tls.TestAuthority.Identity;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -43,6 +53,8 @@ import org.slf4j.LoggerFactory;
 public final class ManagementAccessTest {
     private static final String TOKEN = "c2VjcmV0+/_-.~==";
     private static final String WITH_TOKEN = "-Dmurmuration.admin.token=" + TOKEN;
+    private static final String ALICE = "alice-0123456789abcdef";
+    private static final String READER = "reader-0123456789abcdef";
 
     /** An application's route that needs an administrator even without TLS. */
     public static final class Write implements ManagementRouteProvider {
@@ -60,6 +72,7 @@ public final class ManagementAccessTest {
 
     private final List<Integer> ports = FreePorts.take(2);
     private final TestAuthority authority = new TestAuthority("ca");
+    private final TestAuthority readers = new TestAuthority("readers");
     private final HttpClient plain = HttpClient.newHttpClient();
     private String scheme = "http";
 
@@ -209,6 +222,161 @@ public final class ManagementAccessTest {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> get(expiring, "/write").statusCode() == 401);
         }
+    }
+
+    @Test
+    @SuppressWarnings("try") // The node is used through its port.
+    void tokensFromAFileChangeWithoutARestart() throws Exception {
+        Path file = tokensFile();
+        try (MurmurationNode node = start(List.of(), "--tokens-file", file.toString())) {
+            assertThat(get(plain, "/write", "Bearer " + ALICE).body()).isEqualTo("written");
+            assertRefused(get(plain, "/write", "Bearer " + READER), 403, "read-only");
+            assertRefused(get(plain, "/write"), 401, "tokens-file");
+
+            Files.writeString(file, "bob admin " + READER);
+
+            assertRefused(get(plain, "/write", "Bearer " + ALICE), 401, "is wrong");
+            assertThat(post(plain, "/murmuration/undrain", "Bearer " + READER).statusCode())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // The node is used through its port.
+    void readOnlyCredentialsReadButNeverWriteAndEachWriteIsLoggedOnce() throws Exception {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        Logger logger = (Logger) LoggerFactory.getLogger("io.murmuration.bootstrap");
+        Level level = logger.getLevel();
+        logger.setLevel(Level.INFO);
+        logger.addAppender(log);
+        Identity reader = reader();
+        try (MurmurationNode node = startWithReaders()) {
+            HttpClient anonymous = client(SslContexts.fromPem(reader.ca()));
+            HttpClient readOnly = client(reader.sslContext());
+            HttpClient admin = client(authority.issue(directory, "admin").sslContext());
+            for (String path :
+                    List.of("/metrics", "/cluster/members", "/murmuration/groups", "/murmuration/services")) {
+                assertThat(get(readOnly, path).statusCode()).as(path).isEqualTo(200);
+                assertThat(get(anonymous, path, "Bearer " + READER).statusCode())
+                        .isEqualTo(200);
+            }
+            assertThat(get(anonymous, "/murmuration/console/", basic(READER)).statusCode())
+                    .isEqualTo(200);
+            for (String path : List.of("/write", "/murmuration/operations/1")) {
+                assertRefused(get(readOnly, path), 403, "read-only");
+            }
+            for (String path :
+                    List.of("/write", "/murmuration/undrain", "/murmuration/backups/1", "/cluster/members")) {
+                assertRefused(post(readOnly, path), 403, "read-only");
+                assertRefused(post(anonymous, path, "Bearer " + READER), 403, "read-only");
+            }
+            assertThat(post(admin, "/murmuration/undrain").statusCode()).isEqualTo(200);
+            assertThat(post(readOnly, "/murmuration/undrain", "Bearer " + ALICE).statusCode())
+                    .isEqualTo(200);
+            assertThat(post(anonymous, "/write", "Bearer " + TOKEN).body()).isEqualTo("written");
+
+            String undrain = "[n1] admin request path=/murmuration/undrain body={} by=certificate:";
+            assertThat(log.list.stream().map(ILoggingEvent::getFormattedMessage).toList())
+                    .anyMatch(line -> line.startsWith("refused a request") && line.contains("by=token:prometheus"))
+                    .noneMatch(line -> line.contains(ALICE) || line.contains(READER) || line.contains(TOKEN))
+                    .filteredOn(line -> line.contains("admin request"))
+                    .containsExactly(
+                            undrain + "\"CN=admin\" from=127.0.0.1",
+                            undrain + "\"CN=reader\",token:alice from=127.0.0.1",
+                            "admin request method=POST path=/write by=admin-token from=127.0.0.1");
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(level);
+        }
+    }
+
+    @Test
+    void aReadOnlyCertificateIsNoNodeAndLosesItsAccessWithItsCa() throws Exception {
+        Identity reader = reader();
+        try (MurmurationNode node = startWithReaders()) {
+            ArteryTls artery = new ArteryTls(node.system().classicSystem());
+            HttpClient readOnly = client(reader.sslContext());
+            assertThat(get(readOnly, "/metrics").statusCode()).isEqualTo(200);
+
+            // The session of a client that has been admitted elsewhere, as after a resumption.
+            assertThat(artery.verifyServerSession("", sessionOf(reader)).isDefined())
+                    .isTrue();
+            assertThat(artery.verifyServerSession("", sessionOf(authority.issue(directory, "n2")))
+                            .isDefined())
+                    .isFalse();
+            assertRemotingDrops(reader);
+
+            TestAuthority.trust(directory.resolve("readers.crt"), new TestAuthority("next"));
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> get(readOnly, "/metrics").statusCode() == 401);
+        }
+    }
+
+    /** The client sees an alert, a reset or the end of the stream, whichever arrives first. */
+    private void assertRemotingDrops(Identity client) throws IOException {
+        try (Socket remoting = client.sslContext().getSocketFactory().createSocket("127.0.0.1", ports.get(0))) {
+            remoting.setSoTimeout(30_000);
+            try {
+                assertThat(remoting.getInputStream().read()).isNegative();
+            } catch (IOException dropped) {
+                assertThat(dropped).isNotInstanceOf(SocketTimeoutException.class);
+            }
+        }
+    }
+
+    /** Returns a server's session with a client, whichever of the two authorities has issued its certificate. */
+    private SSLSession sessionOf(Identity client) throws IOException {
+        Identity server = authority.issue(directory, "server");
+        TestAuthority.trust(server.ca(), authority, readers);
+        try (SSLServerSocket listener = (SSLServerSocket) server.sslContext()
+                        .getServerSocketFactory()
+                        .createServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                SSLSocket connecting = (SSLSocket) client.sslContext()
+                        .getSocketFactory()
+                        .createSocket(listener.getInetAddress(), listener.getLocalPort());
+                SSLSocket accepted = (SSLSocket) listener.accept()) {
+            accepted.setNeedClientAuth(true);
+            CompletableFuture<SSLSession> handshake = CompletableFuture.supplyAsync(connecting::getSession);
+            SSLSession session = accepted.getSession();
+            assertThat(handshake.join().isValid()).isTrue();
+            assertThat(session.getPeerCertificates()).isNotEmpty();
+            return session;
+        }
+    }
+
+    private Identity reader() {
+        Identity reader = readers.issue(directory, "reader");
+        TestAuthority.trust(reader.ca(), authority);
+        return reader;
+    }
+
+    private MurmurationNode startWithReaders() throws IOException {
+        scheme = "https";
+        Path ca = directory.resolve("readers.crt");
+        TestAuthority.trust(ca, readers);
+        return start(
+                authority.issue(directory, "n1").options(),
+                WITH_TOKEN,
+                "-Dmurmuration.tls.reload-interval=100ms",
+                "--read-only-ca",
+                ca.toString(),
+                "--tokens-file",
+                tokensFile().toString());
+    }
+
+    private Path tokensFile() throws IOException {
+        return Files.writeString(
+                directory.resolve("tokens"), "alice admin " + ALICE + "\nprometheus read-only " + READER + "\n");
+    }
+
+    private HttpResponse<String> post(HttpClient client, String path, String... authorization)
+            throws IOException, InterruptedException {
+        HttpRequest.Builder request =
+                request(path).header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.noBody());
+        List.of(authorization).forEach(value -> request.header("Authorization", value));
+        return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
     private MurmurationNode start(List<String> tls, String... more) {

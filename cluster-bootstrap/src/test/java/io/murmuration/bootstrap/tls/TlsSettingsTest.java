@@ -170,6 +170,24 @@ final class TlsSettingsTest {
         refused(config(identity), "is in the wrong order", "certificate 2 of 3 (CN=n2)");
     }
 
+    @Test
+    void refusesAReadOnlyCaThatWouldRestrictNothing() {
+        Path file = directory.resolve("readers.crt");
+        Config readOnly = ConfigFactory.parseMap(Map.of(ReadOnlyCa.KEY, file.toString()));
+        TestAuthority issuer = new TestAuthority("issuer", authority);
+        Config config = readOnly.withFallback(config(issuer.issue(directory, "n2")));
+
+        refused(readOnly.withFallback(ConfigFactory.defaultReference()), "but TLS is off");
+        refused(config, "read-only CA file " + file + " does not exist");
+        for (TestAuthority trusted :
+                List.of(authority, issuer, new TestAuthority("child", authority), new TestAuthority("low", issuer))) {
+            TestAuthority.trust(file, new TestAuthority("readers"), trusted);
+            refused(config, "its certificates have full access");
+        }
+        TestAuthority.trust(file, new TestAuthority("ca"));
+        assertThat(TlsSettings.configure(config).getString(TRANSPORT)).isEqualTo("tls-tcp");
+    }
+
     private Config with(String settings) {
         return ConfigFactory.parseString(settings).withFallback(config(node));
     }

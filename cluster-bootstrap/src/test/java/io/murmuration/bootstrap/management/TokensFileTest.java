@@ -1,0 +1,75 @@
+package io.murmuration.bootstrap.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class TokensFileTest {
+    private static final String FIRST = "secret-0123456789-a";
+    private static final String SECOND = "secret-0123456789-b";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aMistakeInTheFileNeverKeepsARevokedToken() throws IOException {
+        Path file = write("# comment\r\n\r\n alice\tadmin  " + FIRST + "\r\nbob read-only " + SECOND);
+        TokensFile tokens = new TokensFile(file);
+        assertThat(tokens.find(FIRST)).hasValue(new Caller("token:alice", true));
+        assertThat(tokens.find(SECOND)).hasValue(new Caller("token:bob", false));
+        assertThat(tokens.find(FIRST.substring(0, 17))).isEmpty();
+
+        write("mistake\nbob admin " + SECOND);
+        assertThat(tokens.find(FIRST)).isEmpty();
+        assertThat(tokens.find(SECOND)).hasValue(new Caller("token:bob", true));
+
+        write("bob admin " + SECOND + "\ncarol read-only " + SECOND);
+        assertThat(tokens.find(SECOND)).isEmpty();
+
+        write("bob admin " + SECOND);
+        assertThat(tokens.find(SECOND)).isPresent();
+        Files.delete(file);
+        assertThat(tokens.find(SECOND)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            secret-0123456789-b                  | line 2 must have the three words
+            bob secret-0123456789-b admin        | line 2 needs the role admin or read-only
+            b"b admin secret-0123456789-b        | line 2 needs a name
+            bob admin secret                     | line 2 needs a token of at least 16
+            bob admin secret=0123456789-b        | line 2 needs a token
+            bob read-only secret-0123456789-a    | line 2 repeats the token of line 1
+            """)
+    void refusesAnInvalidLineAtTheStartWithoutQuotingIt(String line, String message) throws IOException {
+        Path file = write("alice admin " + FIRST + "\n" + line);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new TokensFile(file))
+                .withMessageContainingAll(file.toString(), message)
+                .withMessageNotContaining("secret");
+    }
+
+    @Test
+    void refusesAFileThatIsMissingOrTooLarge() throws IOException {
+        Path large = write("#".repeat(70_000));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new TokensFile(large))
+                .withMessageContaining("exceeds 65536 bytes");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new TokensFile(directory.resolve("missing")))
+                .withMessageContaining("cannot be read");
+    }
+
+    private Path write(String text) throws IOException {
+        return Files.writeString(directory.resolve("tokens"), text);
+    }
+}
