@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record Identity(String node, UUID journal) {
 
     static final String FILE = "node.id";
-    private static final String UNFINISHED_FILE = FILE + SegmentId.UNFINISHED_SUFFIX;
+    static final String UNFINISHED_FILE = FILE + SegmentId.UNFINISHED_SUFFIX;
     private static final String TITLE = "murmuration data folder, format 1";
     private static final int BYTES_MAX = 4096;
 

@@ -70,6 +70,7 @@ final class InspectionReader {
     }
 
     JournalInspection.Contents read() throws IOException {
+        DataDirectory.refuseInterruptedRestore(disk, folder);
         Identity identity = identity();
         JournalFiles files = disk.isFolder(journal)
                 ? JournalFiles.listAll(disk, journal)

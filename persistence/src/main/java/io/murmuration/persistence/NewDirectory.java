@@ -2,6 +2,7 @@ package io.murmuration.persistence;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -9,12 +10,13 @@ import java.util.List;
  * a later attempt recognize and replace what an interrupted one has left.
  */
 final class NewDirectory {
-    private static final List<String> SUBFOLDERS = List.of(Storage.JOURNAL_FOLDER, Storage.SNAPSHOT_FOLDER);
-
     private final Disk disk;
     private final Path folder;
     private final Path marker;
     private final boolean existed;
+
+    /** The subdirectories that this attempt creates. The others may be mount points or links, and must stay. */
+    private final List<Path> created = new ArrayList<>();
 
     /** Changes nothing, and throws unless the directory is missing, empty or left by an interrupted attempt. */
     NewDirectory(Disk disk, Path folder) throws IOException {
@@ -22,6 +24,11 @@ final class NewDirectory {
         this.folder = folder;
         this.marker = folder.resolve(Storage.INCOMPLETE_FILE);
         this.existed = disk.exists(folder);
+        for (String name : DataDirectory.SUBFOLDERS) {
+            if (!disk.exists(folder.resolve(name))) {
+                created.add(folder.resolve(name));
+            }
+        }
         requireEmpty();
     }
 
@@ -29,15 +36,12 @@ final class NewDirectory {
         if (!disk.isFolder(folder) || disk.exists(marker)) {
             return;
         }
-        List<String> names = disk.list(folder).stream()
-                .filter(name -> !VolumeEntries.hasVolumeName(name) && !name.equals(Storage.LOCK_FILE))
-                .sorted()
-                .toList();
+        List<String> names = DataDirectory.contents(disk, folder);
         if (!names.isEmpty()) {
             throw new StorageException("The directory " + folder + " is not empty: it holds "
                     + String.join(", ", names.subList(0, Math.min(5, names.size())))
                     + (names.size() > 5 ? " and more" : "")
-                    + ". Move it away, or choose a new directory.");
+                    + ". Move these away, or choose a new directory.");
         }
     }
 
@@ -61,6 +65,12 @@ final class NewDirectory {
     /** Removes everything that this attempt has created. */
     void abandon() throws IOException {
         clear();
+        for (Path subfolder : created) {
+            if (disk.isFolder(subfolder)) {
+                disk.delete(subfolder);
+            }
+        }
+        disk.forceFolder(folder);
         complete();
         disk.delete(folder.resolve(Storage.LOCK_FILE));
         if (!existed) {
@@ -69,13 +79,12 @@ final class NewDirectory {
     }
 
     private void clear() throws IOException {
-        for (String name : SUBFOLDERS) {
-            Path subfolder = folder.resolve(name);
-            if (disk.isFolder(subfolder)) {
-                for (String file : disk.list(subfolder)) {
-                    disk.delete(subfolder.resolve(file));
-                }
-                disk.delete(subfolder);
+        for (Path file : DataDirectory.dataFiles(disk, folder)) {
+            disk.delete(file);
+        }
+        for (String name : DataDirectory.SUBFOLDERS) {
+            if (disk.isFolder(folder.resolve(name))) {
+                disk.forceFolder(folder.resolve(name));
             }
         }
         if (disk.exists(folder.resolve(Identity.FILE))) {

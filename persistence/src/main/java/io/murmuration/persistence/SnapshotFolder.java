@@ -33,7 +33,7 @@ final class SnapshotFolder {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFolder.class);
     static final String SUFFIX = ".snapshot";
-    private static final String UNFINISHED_SUFFIX = ".tmp";
+    static final String UNFINISHED_SUFFIX = ".tmp";
     private static final int NAME_LENGTH_MAX = 240;
     /** The timestamp of a snapshot whose head is corrupt. */
     private static final long DAMAGED = -1;

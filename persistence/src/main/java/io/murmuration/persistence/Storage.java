@@ -50,11 +50,7 @@ final class Storage implements AutoCloseable {
             createIfMissing(disk, absolute);
             Closeable lock = disk.lock(absolute.resolve(LOCK_FILE));
             try {
-                if (disk.exists(absolute.resolve(INCOMPLETE_FILE))) {
-                    throw new StorageException(
-                            "The data directory " + absolute + " holds a restore that was interrupted. Run"
-                                    + " murmuration restore again with this directory.");
-                }
+                DataDirectory.refuseInterruptedRestore(disk, absolute);
                 return openLocked(disk, absolute, node, settings, lock);
             } catch (IOException | RuntimeException e) {
                 DiskIo.closeAfter(e, lock);

@@ -79,7 +79,8 @@ public final class StorageMonitor {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
             for (Path file : files) {
                 try {
-                    bytes += Files.isDirectory(file) ? bytesIn(file) : Files.size(file);
+                    // A subdirectory belongs to the volume, and only root may read lost+found.
+                    bytes += Files.isDirectory(file) ? 0 : Files.size(file);
                 } catch (NoSuchFileException deleted) {
                     // Compaction has removed it since the directory was listed.
                 }

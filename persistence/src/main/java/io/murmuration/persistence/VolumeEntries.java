@@ -42,8 +42,7 @@ final class VolumeEntries {
         return names;
     }
 
-    /** Whether an entry of this name may be in a directory that counts as empty. */
-    static boolean hasVolumeName(String name) {
+    private static boolean hasVolumeName(String name) {
         return PREFIXES.indexOf(name.charAt(0)) >= 0 || FILES.contains(name.toLowerCase(Locale.ROOT));
     }
 

@@ -3,12 +3,16 @@ package io.murmuration.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each data directory may be the root of a volume. */
 final class VolumeEntriesTest {
@@ -40,15 +44,7 @@ final class VolumeEntriesTest {
 
     @Test
     void whatAVolumeHoldsIsNeitherCorruptionNorDeleted() throws Exception {
-        List<Path> entries = new ArrayList<>();
-        for (Path volume : List.of(folder, folder.resolve("journal"), folder.resolve("snapshots"))) {
-            for (String name : DIRECTORIES) {
-                entries.add(Files.createDirectories(volume.resolve(name).resolve("inside")));
-            }
-            for (String name : FILES) {
-                entries.add(Files.write(volume.resolve(name), APPLE_DOUBLE));
-            }
-        }
+        List<Path> entries = mountVolumes();
 
         try (LogCapture log = new LogCapture(SnapshotFolder.class)) {
             try (Storage storage = open()) {
@@ -85,6 +81,103 @@ final class VolumeEntriesTest {
         Files.createDirectories(folder.resolve("journal").resolve("lost+found"));
 
         assertThatThrownBy(this::open).hasMessageContaining("all its segments are gone");
+    }
+
+    @Test
+    void aRestoreFillsEmptyVolumesAndKeepsTheirEntriesHoweverItEnds() throws Exception {
+        List<Path> entries = mountVolumes();
+        List<Path> before = tree();
+
+        restore().close();
+        assertThat(tree()).as("after a failed restore").isEqualTo(before);
+
+        try (OfflineStorage interrupted = restore()) {
+            interrupted.saveSnapshot("stale", 1, 1, out -> out.write(1));
+            interrupted.complete();
+        }
+        Files.createFile(folder.resolve(Storage.INCOMPLETE_FILE));
+        assertThatThrownBy(this::open).hasMessageContaining("interrupted");
+        assertThatThrownBy(() -> JournalInspection.of(folder)).hasMessageContaining("interrupted");
+
+        try (OfflineStorage repeated = restore()) {
+            repeated.complete();
+        }
+        try (Storage storage = open()) {
+            assertThat(storage.snapshots().load("a", SnapshotRange.upTo(1))).isPresent();
+            assertThat(storage.snapshots().load("stale", SnapshotRange.upTo(1))).isEmpty();
+        }
+        assertThat(entries).allMatch(Files::exists);
+    }
+
+    @Test
+    void aFailedRestoreKeepsALinkToAVolume(@TempDir Path volume) throws Exception {
+        Path link = Files.createSymbolicLink(folder.resolve("journal"), volume);
+
+        restore().close();
+
+        assertThat(tree()).containsExactly(folder, link);
+        assertThat(volume).isEmptyDirectory();
+    }
+
+    @Test
+    void aRestoreAcceptsWhatAnInterruptedFirstStartLeaves() throws Exception {
+        open().close();
+        Files.move(folder.resolve(Identity.FILE), folder.resolve(Identity.UNFINISHED_FILE));
+
+        try (OfflineStorage storage = restore()) {
+            storage.complete();
+        }
+
+        try (Storage storage = open()) {
+            assertThat(storage.snapshots().load("a", SnapshotRange.upTo(1))).isPresent();
+        }
+    }
+
+    @Test
+    void aRestoreRefusesAJournalVolumeWithDataThoughTheRestIsNew() throws Exception {
+        try (Storage storage = open()) {
+            JournalFixture.write(storage, "a", 1, "one");
+        }
+        Files.delete(folder.resolve(Identity.FILE));
+        List<Path> before = tree();
+
+        assertThatThrownBy(this::restore).hasMessageContaining("not empty: it holds journal/" + SegmentId.fileName(1));
+        assertThat(tree()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"notes.txt", "journal/notes.txt", "snapshots/a@1.snapshot"})
+    void aRestoreNamesTheFileThatIsInItsWay(String name) throws Exception {
+        mountVolumes();
+        Path file = Files.createFile(folder.resolve(name));
+
+        assertThatThrownBy(this::restore).hasMessageContaining("not empty: it holds " + name + ".");
+        assertThat(file).exists();
+    }
+
+    private OfflineStorage restore() throws IOException {
+        OfflineStorage storage = OfflineStorage.create(folder, "n1");
+        storage.saveSnapshot("a", 1, 1, out -> out.write(1));
+        return storage;
+    }
+
+    private List<Path> tree() throws IOException {
+        try (Stream<Path> all = Files.walk(folder)) {
+            return all.sorted().toList();
+        }
+    }
+
+    private List<Path> mountVolumes() throws IOException {
+        List<Path> entries = new ArrayList<>();
+        for (Path volume : List.of(folder, folder.resolve("journal"), folder.resolve("snapshots"))) {
+            for (String name : DIRECTORIES) {
+                entries.add(Files.createDirectories(volume.resolve(name).resolve("inside")));
+            }
+            for (String name : FILES) {
+                entries.add(Files.write(volume.resolve(name), APPLE_DOUBLE));
+            }
+        }
+        return entries;
     }
 
     private Storage open() {

@@ -1,0 +1,63 @@
+package io.murmuration.persistence;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The rules by which a node and the offline commands judge a data directory. The directory and each of its
+ * subdirectories may be a mount point or a link, and {@linkplain VolumeEntries the volume's entries} never count.
+ */
+final class DataDirectory {
+    static final List<String> SUBFOLDERS = List.of(Storage.JOURNAL_FOLDER, Storage.SNAPSHOT_FOLDER);
+
+    private DataDirectory() {}
+
+    /** Lists the relative paths that make a directory not empty. What an interrupted first start leaves does not. */
+    static List<String> contents(Disk disk, Path folder) throws IOException {
+        List<String> names = new ArrayList<>(list(disk, folder));
+        names.removeAll(List.of(Storage.LOCK_FILE, Identity.UNFINISHED_FILE));
+        Path journal = folder.resolve(Storage.JOURNAL_FOLDER);
+        if (disk.isFolder(journal)) {
+            JournalFiles files = JournalFiles.listAll(disk, journal);
+            if (!files.foreign().isEmpty() || !files.isUnused(disk, journal)) {
+                list(disk, journal).forEach(name -> names.add(Storage.JOURNAL_FOLDER + "/" + name));
+            }
+        }
+        list(disk, folder.resolve(Storage.SNAPSHOT_FOLDER))
+                .forEach(name -> names.add(Storage.SNAPSHOT_FOLDER + "/" + name));
+        return names;
+    }
+
+    /** Lists the segments and snapshots, finished or not. No other file in the subdirectories may be deleted. */
+    static List<Path> dataFiles(Disk disk, Path folder) throws IOException {
+        List<Path> files = new ArrayList<>();
+        Path journal = folder.resolve(Storage.JOURNAL_FOLDER);
+        if (disk.isFolder(journal)) {
+            list(disk, journal).forEach(name -> files.add(journal.resolve(name)));
+            files.removeAll(JournalFiles.listAll(disk, journal).foreign());
+        }
+        Path snapshots = folder.resolve(Storage.SNAPSHOT_FOLDER);
+        for (String name : list(disk, snapshots)) {
+            if (SnapshotFolder.Name.of(name) != null || name.endsWith(SnapshotFolder.UNFINISHED_SUFFIX)) {
+                files.add(snapshots.resolve(name));
+            }
+        }
+        return files;
+    }
+
+    /** Throws if a restore has begun to fill the directory, which may therefore hold only a part of the data. */
+    static void refuseInterruptedRestore(Disk disk, Path folder) throws IOException {
+        if (disk.exists(folder.resolve(Storage.INCOMPLETE_FILE))) {
+            throw new StorageException("The data directory " + folder + " holds a restore that was interrupted. Run"
+                    + " murmuration restore again with this directory.");
+        }
+    }
+
+    private static List<String> list(Disk disk, Path folder) throws IOException {
+        return disk.isFolder(folder)
+                ? VolumeEntries.listWithout(disk, folder).stream().sorted().toList()
+                : List.of();
+    }
+}
