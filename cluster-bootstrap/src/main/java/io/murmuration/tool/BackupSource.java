@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 
 /**
@@ -38,6 +39,27 @@ record BackupSource(Path file, BackupInfo info, SnapshotHead head, long snapshot
         } catch (CodecException e) {
             throw new IOException(file + " cannot be restored by this build: " + e.getMessage(), e);
         }
+    }
+
+    /** Reads one file of a sharded service's backup, which must be the one that the manifest lists. */
+    static BackupSource checkListed(Path directory, BackupManifest manifest, BackupInfo listed) throws IOException {
+        BackupSource backup = check(BackupManifest.file(directory, manifest.id(), listed.group()));
+        if (!backup.info().equals(listed)) {
+            throw new IOException(backup.file() + " does not belong here: it holds " + describe(backup.info())
+                    + ", but the manifest lists " + describe(listed) + ". Copy the whole directory again.");
+        }
+        return backup;
+    }
+
+    static String describe(BackupInfo info) {
+        return String.format(
+                Locale.ROOT,
+                "group %s (%s) at index %,d, taken %s, %,d bytes",
+                info.group(),
+                info.groupId(),
+                info.index(),
+                info.taken(),
+                info.bytes());
     }
 
     /**

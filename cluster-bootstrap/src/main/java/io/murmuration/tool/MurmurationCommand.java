@@ -43,6 +43,7 @@ import picocli.CommandLine.Spec;
             EraseCommand.class,
             DeleteGroupCommand.class,
             BackupCommand.class,
+            CheckBackupCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,
             JournalCommand.class,

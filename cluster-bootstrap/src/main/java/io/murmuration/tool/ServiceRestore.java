@@ -34,12 +34,7 @@ record ServiceRestore(BackupManifest manifest, List<BackupSource> backups, List<
                 Locale.ROOT, "Checking %,d files in %s ...", manifest.groups().size(), directory));
         List<BackupSource> backups = new ArrayList<>();
         for (BackupInfo listed : manifest.groups()) {
-            BackupSource backup = BackupSource.check(BackupManifest.file(directory, manifest.id(), listed.group()));
-            if (!backup.info().equals(listed)) {
-                throw new IOException(backup.file() + " does not belong here: it holds " + describe(backup.info())
-                        + ", but the manifest lists " + describe(listed) + ". Copy the whole directory again.");
-            }
-            backups.add(backup);
+            backups.add(BackupSource.checkListed(directory, manifest, listed));
         }
         List<NodeInfo> nodes = members.stream()
                 .map(name -> new NodeInfo(name, zones.getOrDefault(name, ""), NodeInfo.Availability.UP, false))
@@ -47,17 +42,6 @@ record ServiceRestore(BackupManifest manifest, List<BackupSource> backups, List<
         List<List<String>> voters = new ArrayList<>(Planner.initial(manifest.shards(), factor, nodes));
         voters.addAll(Planner.initial(1, Math.max(PLACEMENT_VOTERS, factor), nodes));
         return new ServiceRestore(manifest, backups, voters);
-    }
-
-    private static String describe(BackupInfo info) {
-        return String.format(
-                Locale.ROOT,
-                "group %s (%s) at index %,d, taken %s, %,d bytes",
-                info.group(),
-                info.groupId(),
-                info.index(),
-                info.taken(),
-                info.bytes());
     }
 
     /**
