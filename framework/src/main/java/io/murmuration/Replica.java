@@ -2,6 +2,7 @@ package io.murmuration;
 
 import io.murmuration.machine.Changed;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -149,6 +150,16 @@ public interface Replica<S> extends GroupClient {
     default CompletionStage<Backup> backup(Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot take a backup.");
     }
+
+    /**
+     * Reports that a {@link #backup} has been stored safely, so that this node exports its age as a metric. Taking one
+     * is not enough, because writing it may still fail. The node forgets it when it restarts.
+     *
+     * @param taken the backup's {@link BackupInfo#taken}; ignored if a later one has been reported
+     * @throws IllegalArgumentException if that is more than a minute in the future, or before 1970
+     * @since 0.3.0
+     */
+    default void backupStored(Instant taken) {}
 
     /**
      * Replaces this node's state with another member's. The replica keeps its log, its vote and its membership. Use

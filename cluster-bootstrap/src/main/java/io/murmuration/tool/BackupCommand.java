@@ -153,6 +153,7 @@ final class BackupCommand extends RemoteCommand {
             BackupInfo info = fetch(target, partial);
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
             BackupFiles.forceDirectory(Objects.requireNonNull(file.getParent()));
+            BackupFiles.reportStored(target.node(), List.of(info), output);
             print(info, warnings(target));
         } finally {
             Files.deleteIfExists(partial);

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongConsumer;
 
 /** Downloads backup files, and makes them durable. */
@@ -47,6 +48,25 @@ final class BackupFiles {
         }
         force(file);
         return info;
+    }
+
+    /** Tells a node that these backups of it are durable, for its metric. A failure leaves them valid. */
+    static void reportStored(NodeClient node, List<BackupInfo> backups, Output output) {
+        for (BackupInfo info : backups) {
+            try {
+                node.post(
+                        "groups/" + info.group() + "/backup/stored",
+                        Output.object().put("taken", info.taken().toString()),
+                        RemoteCommand.STATUS_TIMEOUT);
+            } catch (CommandException failure) {
+                // An older release has no such metric, and neither has a replica that has moved away.
+                if (!List.of("unknown_route", "unknown_group").contains(failure.code())) {
+                    output.progress("Warning: the backup is complete, but its age is missing from the metrics. "
+                            + failure.getMessage());
+                    return;
+                }
+            }
+        }
     }
 
     static void force(Path file) throws IOException {

@@ -29,6 +29,7 @@ final class ReplicaDownloads {
     private final Set<String> groups;
     private final Supplier<Duration> remaining;
     private final Map<NodeClient, Integer> downloads = new ConcurrentHashMap<>();
+    private final Map<BackupInfo, NodeClient> sources = new ConcurrentHashMap<>();
     private volatile Survey survey;
 
     private record Survey(Map<String, List<Target>> replicas, List<String> failures) {}
@@ -112,6 +113,18 @@ final class ReplicaDownloads {
         }
     }
 
+    /** Tells each node that the files downloaded from it are part of a complete backup. */
+    void reportStored(List<BackupInfo> backups, Output output) {
+        for (NodeClient node : nodes) {
+            BackupFiles.reportStored(
+                    node,
+                    backups.stream()
+                            .filter(info -> node.equals(sources.get(info)))
+                            .toList(),
+                    output);
+        }
+    }
+
     /** Idle nodes first, then followers, because encoding a state can pause the replica. */
     private List<Target> candidates(Survey used, String group) {
         Map<NodeClient, Integer> busy = new HashMap<>(downloads);
@@ -129,8 +142,10 @@ final class ReplicaDownloads {
         try {
             ObjectNode taken = TimedRequest.run(
                     node, replica.path("backup"), Output.object(), remaining.get(), () -> requireLeader(replica));
-            return BackupFiles.download(
+            BackupInfo info = BackupFiles.download(
                     replica, taken, directory.newFile(replica.group()), remaining.get(), size -> {});
+            sources.put(info, node);
+            return info;
         } finally {
             downloads.merge(node, -1, Integer::sum);
         }

@@ -76,6 +76,7 @@ final class ServiceBackup {
                     described.placement().path("replicationFactor").asInt(),
                     infos);
             directory.complete(manifest);
+            downloads.reportStored(infos, command.output);
             return manifest;
         }
     }

@@ -205,6 +205,7 @@ final class MonitoringIT {
         MetricsNodes.add(replica);
         result(replica.transferLeadership("n1", LONG));
         replica.requestSnapshot();
+        replica.backupStored(result(replica.backup(LONG)).info().taken());
         return replica;
     }
 

@@ -22,6 +22,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -40,6 +41,7 @@ final class AdminApiTest {
     private static AdminNodes nodes;
     private static MurmurationNode node;
     private static Replica<Long> sums;
+    private static Replica<Long> other;
 
     @TempDir
     private Path directory;
@@ -53,7 +55,7 @@ final class AdminApiTest {
                 "-Dpekko.http.server.request-timeout=2s",
                 "-Dpekko.http.server.idle-timeout=3s");
         sums = node.start(counter("sums"));
-        node.start(counter("other"));
+        other = node.start(counter("other"));
         nodes.run("n1", "status --wait").exits(0);
         await().atMost(AdminNodes.LONG).until(() -> result(sums.status()).featureLevel() >= 5);
     }
@@ -219,6 +221,34 @@ final class AdminApiTest {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         assertThat(directory.toFile().list()).containsExactly("sums.backup");
+    }
+
+    @Test
+    void exportsTheAgeOfABackupOnceItIsStored() throws Exception {
+        result(other.backup(AdminNodes.LONG));
+        json("POST", "groups/other/backup/stored", "{\"taken\":\"yesterday\"}", 400);
+        json("POST", "groups/other/backup/stored", "{\"taken\":\"9999-01-01T00:00:00Z\"}", 400);
+        assertThat(backupAges("other")).isEmpty();
+
+        String hourAgo = "{\"taken\":\"" + Instant.now().minusSeconds(3600) + "\"}";
+        json("POST", "groups/other/backup/stored", hourAgo, 200);
+        await().untilAsserted(
+                        () -> assertThat(backupAges("other")).singleElement().matches(age -> age >= 3600));
+
+        nodes.run("n1", "backup --group other --out", directory.resolve("b")).exits(0);
+        json("POST", "groups/other/backup/stored", hourAgo, 200);
+        await().untilAsserted(
+                        () -> assertThat(backupAges("other")).singleElement().matches(age -> age < 60));
+    }
+
+    private static List<Double> backupAges(String group) throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(nodes.url("n1") + "/metrics")).build();
+        return HTTP.send(request, HttpResponse.BodyHandlers.ofLines())
+                .body()
+                .filter(line -> line.startsWith("murmuration_backup_age_seconds{group=\"" + group + "\""))
+                .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1)))
+                .toList();
     }
 
     @Test

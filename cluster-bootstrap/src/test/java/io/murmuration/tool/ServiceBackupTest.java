@@ -104,6 +104,23 @@ final class ServiceBackupTest {
     }
 
     @Test
+    void reportsOnlyACompleteBackupAsStored() {
+        serve("n1/services/s/resume", "{'unbroken': false, 'why': 'The lease expired.'}");
+        backUp().exits(1);
+        assertThat(requests).noneMatch(route -> route.endsWith("/stored"));
+
+        serve("n1/services/s/resume", "{'unbroken': true}");
+        routes.put("n2/groups/s-1-of-2/backup/stored", () -> json(500, "{}"));
+        assertThat(backUp().exits(0).err()).containsOnlyOnce("missing from the metrics");
+        assertThat(requests)
+                .filteredOn(route -> route.endsWith("/stored"))
+                .containsExactly(
+                        "n1/groups/s-0-of-2/backup/stored",
+                        "n1/groups/s-placement/backup/stored",
+                        "n2/groups/s-1-of-2/backup/stored");
+    }
+
+    @Test
     void renewsTheLeaseWhileOneDownloadTakesLong() {
         routes.put("n2/backups/1", () -> {
             Awaitility.await().until(() -> Collections.frequency(requests, "n1/services/s/pause") >= 3);

@@ -3,7 +3,10 @@ package io.murmuration.bootstrap.admin;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Backup;
 import io.murmuration.BackupInfo;
+import io.murmuration.Replica;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -75,6 +78,16 @@ final class Backups {
         waiting.remove(id);
         if (unstarted.remove(id)) {
             slots.release();
+        }
+    }
+
+    /** Records that the caller has stored a backup. A finished download does not show that. */
+    static void stored(Replica<?> replica, String taken) {
+        try {
+            replica.backupStored(Instant.parse(taken));
+        } catch (DateTimeParseException | IllegalArgumentException invalid) {
+            throw ApiException.badRequest(
+                    "\"taken\" is \"" + taken + "\"; it must be the time from the response to the backup request.");
         }
     }
 

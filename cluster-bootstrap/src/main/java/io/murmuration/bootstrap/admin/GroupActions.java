@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -31,6 +32,7 @@ final class GroupActions {
             "snapshot",
             "verify",
             "backup",
+            "backup/stored",
             "reseed",
             "erase",
             "delete",
@@ -77,6 +79,10 @@ final class GroupActions {
             case "members/replace" -> change(body.allowing("node").name("node"), replica.members()::replace);
             case "transfer" -> work(transfer(body.allowing("to").optionalName("to")), "Transferring leadership.");
             case "erase" -> work(erase(body.allowing("force").flag("force")), "Erasing the replica.");
+            case "backup/stored" -> {
+                Backups.stored(replica, body.allowing("taken").name("taken"));
+                yield work(CompletableFuture.completedStage(result()), "Recording the backup.");
+            }
             case "timers/retry" -> retryTimers(body.allowing("id", "all"));
             case "timers/discard" -> intervene(timerId(body.allowing("id")), replica.pendingWork()::discardTimer);
             case "effects/retry" -> intervene(effectId(body.allowing("id")), replica.pendingWork()::retryEffect);

@@ -29,6 +29,7 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.spi.Ancestry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -227,6 +228,11 @@ public final class GatewayReplica<S> implements Replica<S> {
     @Override
     public CompletionStage<Backup> backup(Duration timeout) {
         return awaitSnapshot(timeout, false, SnapshotWait::backup);
+    }
+
+    @Override
+    public void backupStored(Instant taken) {
+        recorder().backupStored(taken);
     }
 
     /** Waits for a snapshot that includes the index of a read. */

@@ -105,6 +105,7 @@ final class GroupGauges {
         gauges.add(Metric.ROLE, 1, "group", group, "role", sample.role());
         sample.findings().forEach(kind -> gauges.add(Metric.FINDINGS, 1, "group", group, "kind", Metric.label(kind)));
         sample.snapshotAgeMillis().ifPresent(age -> gauges.add(Metric.SNAPSHOT_AGE_SECONDS, age / 1e3, "group", group));
+        sample.backupAgeMillis().ifPresent(age -> gauges.add(Metric.BACKUP_AGE_SECONDS, age / 1e3, "group", group));
         StatusReplies replies = sample.replies();
         View election = replies == null ? null : replies.election();
         gauges.add(Metric.HAS_LEADER, election == null || election.leader() == null ? 0 : 1, "group", group);

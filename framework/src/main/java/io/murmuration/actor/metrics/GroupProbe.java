@@ -84,11 +84,19 @@ public final class GroupProbe {
         List<Finding.Kind> findings = Explainer.explain(replies).findings().stream()
                 .map(Finding::kind)
                 .toList();
-        return new GroupSample(group, client, replies.status().role(), findings, replies, recorder.snapshotAgeMillis());
+        return new GroupSample(
+                group,
+                client,
+                replies.status().role(),
+                findings,
+                replies,
+                recorder.snapshotAgeMillis(),
+                recorder.backupAgeMillis());
     }
 
     private GroupSample withoutReply(String role, List<Finding.Kind> findings) {
-        return new GroupSample(group, client, role, findings, null, recorder.snapshotAgeMillis());
+        return new GroupSample(
+                group, client, role, findings, null, recorder.snapshotAgeMillis(), recorder.backupAgeMillis());
     }
 
     private void takeReply() {

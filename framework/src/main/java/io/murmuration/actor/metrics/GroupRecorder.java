@@ -6,8 +6,10 @@ import io.murmuration.core.election.Effect.LeaderIs;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.snapshot.Effect.Install;
 import io.murmuration.core.snapshot.Effect.TakeEnded;
+import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,9 @@ public final class GroupRecorder {
     private long commitCounted;
     private long leaderTermCounted;
     private volatile @Nullable StoredSnapshot snapshot;
+
+    /** When the newest stored backup was taken, or 0. Any thread may raise it. */
+    private final AtomicLong backupTakenMillis = new AtomicLong();
 
     private record StoredSnapshot(long index, long storedAtMillis) {}
 
@@ -64,6 +69,7 @@ public final class GroupRecorder {
             groupId = id;
             commitCounted = 0;
             leaderTermCounted = 0;
+            backupTakenMillis.set(0);
         }
         snapshot = null;
     }
@@ -140,6 +146,22 @@ public final class GroupRecorder {
             snapshot = new StoredSnapshot(index, System.currentTimeMillis());
             counter.increment();
         }
+    }
+
+    /** A time in the future is refused, because it would hide the age of every later backup. */
+    public void backupStored(Instant taken) {
+        Instant now = Instant.now();
+        if (taken.isBefore(Instant.EPOCH) || taken.isAfter(now.plusSeconds(60))) {
+            throw new IllegalArgumentException("A backup cannot have been taken at " + taken + ", because it is " + now
+                    + " on this node. Pass the time that the backup states.");
+        }
+        backupTakenMillis.accumulateAndGet(taken.toEpochMilli(), Math::max);
+    }
+
+    /** The age of the newest backup that was reported as stored, or empty if there is none. */
+    OptionalLong backupAgeMillis() {
+        long taken = backupTakenMillis.get();
+        return taken == 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, System.currentTimeMillis() - taken));
     }
 
     /** The age of the newest snapshot, or empty if there is none. */

@@ -19,4 +19,5 @@ record GroupSample(
         String role,
         List<Finding.Kind> findings,
         @Nullable StatusReplies replies,
-        OptionalLong snapshotAgeMillis) {}
+        OptionalLong snapshotAgeMillis,
+        OptionalLong backupAgeMillis) {}

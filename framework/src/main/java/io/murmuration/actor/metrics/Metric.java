@@ -52,6 +52,7 @@ enum Metric {
     LOG_BYTES("Size of the replica's log in memory."),
     SNAPSHOT_INDEX("The last index in the replica's newest snapshot, or 0."),
     SNAPSHOT_AGE_SECONDS("Time since the replica stored its newest snapshot."),
+    BACKUP_AGE_SECONDS("Time since this replica took the newest backup that was reported as stored."),
     FOLLOWER_LAG_ENTRIES("Entries of the leader's log that the follower has not acknowledged."),
 
     // Gauges of a group that uses the feature
