@@ -2,7 +2,7 @@ openapi: 3.0.3
 info:
   title: Murmuration bank
   # The version of this description, not of the node that serves it: the release in which the API last changed.
-  version: 0.2.0
+  version: 0.3.0
   license:
     name: Apache-2.0
     url: https://www.apache.org/licenses/LICENSE-2.0.txt
@@ -18,6 +18,8 @@ info:
     reads have no index and cannot be local, and a read of all accounts is not one snapshot.
 
     A browser may write only from the bank's own origin. Clients that send neither Origin nor Sec-Fetch-Site are not affected.
+    On a loopback address, any request gets 403 ("cross-origin") unless its Host is localhost, an IP address, or a name from
+    --host or --origin.
 servers:
   - url: http://127.0.0.1:8081
 paths:

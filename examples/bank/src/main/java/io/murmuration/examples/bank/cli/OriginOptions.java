@@ -14,7 +14,8 @@ final class OriginOptions {
             paramLabel = "URL",
             converter = Converter.class,
             description = "An address at which browsers reach the bank by a DNS name or through a reverse proxy, such"
-                    + " as https://bank.example.com; repeatable. Writes from other origins are refused.")
+                    + " as https://bank.example.com; repeatable. Writes from other origins are refused, and on"
+                    + " loopback all requests for other names.")
     private List<String> origins = new ArrayList<>();
 
     List<String> list() {

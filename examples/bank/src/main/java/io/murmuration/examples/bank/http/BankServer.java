@@ -62,7 +62,7 @@ public final class BankServer {
             OriginGuard guard,
             PageRoutes page) {
         EventStream events = new EventStream(bank, diskBytes);
-        return bind(system, host, port, new BankRoutes(bank, events).route(guard, page), events);
+        return bind(system, host, port, new BankRoutes(bank, events).route(guardAt(host, guard), page), events);
     }
 
     /**
@@ -82,7 +82,7 @@ public final class BankServer {
         LocalReplicas local = new LocalReplicas(system, bank, diskBytes);
         EventStream events = new EventStream(local::view);
         BankRoutes routes = new BankRoutes(new ShardedBackend(bank, local), events, BankRoutes.BODY_WITHIN);
-        return bind(system, host, port, routes.route(guard, page), events);
+        return bind(system, host, port, routes.route(guardAt(host, guard), page), events);
     }
 
     private static CompletionStage<BankServer> bind(
@@ -92,6 +92,12 @@ public final class BankServer {
                 .withSettings(settings(system))
                 .bind(route)
                 .thenApply(binding -> new BankServer(binding, events));
+    }
+
+    /** Resolves the host, because a machine's own name often stands for a loopback address. */
+    static OriginGuard guardAt(String host, OriginGuard guard) {
+        InetSocketAddress address = new InetSocketAddress(host, 0);
+        return address.isUnresolved() || address.getAddress().isLoopbackAddress() ? guard.onLoopback() : guard;
     }
 
     static ServerSettings settings(ActorSystem<?> system) {

@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
  *
  * <p>An {@code Origin} that equals {@code Host} is not enough, because the owner of any DNS name can point it at this
  * server (DNS rebinding). It must also be an IP address, {@code localhost}, or a name that the operator gave.
+ *
+ * <p>Such a page can also read, and sends no {@code Origin} then. A server on loopback therefore checks the
+ * {@code Host} of every request in the same way. Elsewhere it cannot know the names by which its clients reach it.
  */
 public final class OriginGuard {
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
@@ -25,6 +28,7 @@ public final class OriginGuard {
 
     private final String boundHost;
     private final Set<String> publicOrigins;
+    private final boolean loopback;
 
     /**
      * Creates the guard of one server.
@@ -34,8 +38,18 @@ public final class OriginGuard {
      * @throws IllegalArgumentException if one of them is not an origin
      */
     public OriginGuard(String boundHost, Collection<String> publicOrigins) {
+        this(boundHost, publicOrigins, false);
+    }
+
+    private OriginGuard(String boundHost, Collection<String> publicOrigins, boolean loopback) {
+        this.loopback = loopback;
         this.boundHost = boundHost.toLowerCase(Locale.ROOT);
         this.publicOrigins = publicOrigins.stream().map(OriginGuard::origin).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** {@return this guard for a server that listens on a loopback address} */
+    public OriginGuard onLoopback() {
+        return new OriginGuard(boundHost, publicOrigins, true);
     }
 
     /**
@@ -62,6 +76,17 @@ public final class OriginGuard {
      * @return the response if the request is refused
      */
     public Optional<Problem> refusal(String method, Function<String, List<String>> headers) {
+        for (String host : headers.apply("host")) {
+            if (loopback && !isKnown(withoutPort(host.toLowerCase(Locale.ROOT)))) {
+                return Optional.of(Problem.of(
+                        403,
+                        "cross-origin",
+                        "Unknown host",
+                        "This bank listens on loopback and does not answer to other names (Host: " + shown(host)
+                                + "). The request had no effect. Use localhost or an IP address, or start the bank"
+                                + " with --origin URL."));
+            }
+        }
         if (SAFE_METHODS.contains(method)) {
             return Optional.empty();
         }
@@ -86,17 +111,36 @@ public final class OriginGuard {
         if (hosts.size() != 1 || !origin.equalsIgnoreCase("http://" + hosts.get(0))) {
             return false;
         }
-        String name = origin.substring("http://".length()).replaceFirst(":[0-9]+$", "");
+        return isOwnName(nameOf(origin));
+    }
+
+    private boolean isKnown(String name) {
+        return isOwnName(name)
+                || publicOrigins.stream().map(OriginGuard::nameOf).anyMatch(name::equals);
+    }
+
+    private boolean isOwnName(String name) {
         return name.equals(boundHost) || NOT_IN_DNS.matcher(name).matches();
     }
 
+    private static String nameOf(String origin) {
+        return withoutPort(origin.replaceFirst("^https?://", ""));
+    }
+
+    private static String withoutPort(String host) {
+        return host.replaceFirst(":[0-9]+$", "");
+    }
+
+    private static String shown(String value) {
+        return value.length() > QUOTED_MAX ? value.substring(0, QUOTED_MAX) + "..." : value;
+    }
+
     private static Optional<Problem> refused(String header, String value, String remedy) {
-        String quoted = value.length() > QUOTED_MAX ? value.substring(0, QUOTED_MAX) + "..." : value;
         return Optional.of(Problem.of(
                 403,
                 "cross-origin",
                 "Cross-origin write",
-                "A page of another origin may not change the bank (" + header + ": " + quoted
+                "A page of another origin may not change the bank (" + header + ": " + shown(value)
                         + "). The request had no effect. " + remedy));
     }
 }

@@ -41,7 +41,7 @@ public final class PageServer implements AutoCloseable {
 
     private PageServer(HttpServer server, Fleet fleet, List<String> origins, Consumer<String> log) {
         this.server = server;
-        this.guard = new OriginGuard(HOST, origins);
+        this.guard = new OriginGuard(HOST, origins).onLoopback();
         this.states = new NodeStates(fleet.dir());
         this.api = new ApiForwarder(fleet.urls(), states, fleet.shards() > 0);
         this.views = new ViewCollector(fleet);

@@ -82,7 +82,7 @@ class BankServerTest {
                 InetAddress.getLoopbackAddress(), binding.localAddress().getPort())) {
             socket.setSoTimeout(10_000);
             socket.getOutputStream()
-                    .write("POST /accounts/a/deposits HTTP/1.1\r\nHost: bank\r\nContent-Length: 12\r\n\r\n{\"am"
+                    .write("POST /accounts/a/deposits HTTP/1.1\r\nHost: localhost\r\nContent-Length: 12\r\n\r\n{\"am"
                             .getBytes(StandardCharsets.US_ASCII));
 
             BufferedReader lines =

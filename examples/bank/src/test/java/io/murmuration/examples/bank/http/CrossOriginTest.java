@@ -91,7 +91,7 @@ class CrossOriginTest {
     @ValueSource(
             strings = {
                 "",
-                "Host: any-name.example",
+                "Host: LocalHost",
                 "Origin: http://127.0.0.1:PORT",
                 "Origin: http://127.0.0.1:PORT|Sec-Fetch-Site: same-origin",
                 "Host: localhost:9000|Origin: http://localhost:9000",
@@ -106,6 +106,30 @@ class CrossOriginTest {
         assertThat(send("POST /accounts/a/withdrawals", headers, "{\"amount\":1}"))
                 .startsWith("HTTP/1.1 200 ");
         assertThat(books()).isNotEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rebound.example:PORT", "127.0.0.1.rebound.example", "localhost.example", "x.bank.example"})
+    void onLoopbackAnotherNameReadsNothing(String host) throws Exception {
+        for (String path : List.of("/accounts", "/accounts/a", "/total", "/events", "/explain", "/")) {
+            assertThat(send("GET " + path, "Host: " + host + "|X-Forwarded-Host: localhost", ""))
+                    .startsWith("HTTP/1.1 403 ")
+                    .contains("Unknown host", "--origin");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost:9000", "[::1]:PORT", "[::1]", "bank.internal:PORT", "Bank.example"})
+    void theBanksOwnNamesRead(String host) throws Exception {
+        assertThat(send("GET /total", "Host: " + host, "")).startsWith("HTTP/1.1 200 ");
+    }
+
+    @Test
+    void aServerOnAnotherInterfaceAnswersToAnyName() {
+        OriginGuard guard = BankServer.guardAt("0.0.0.0", new OriginGuard("0.0.0.0", List.of()));
+
+        assertThat(guard.refusal("GET", name -> name.equals("host") ? List.of("any-name.example") : List.of()))
+                .isEmpty();
     }
 
     @Test

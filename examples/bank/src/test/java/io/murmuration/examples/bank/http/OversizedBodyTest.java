@@ -115,7 +115,7 @@ class OversizedBodyTest {
     private static Socket start(String rest) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(20_000);
-        String headers = "POST /transfers HTTP/1.1\r\nHost: bank\r\n" + rest;
+        String headers = "POST /transfers HTTP/1.1\r\nHost: localhost\r\n" + rest;
         socket.getOutputStream().write(headers.getBytes(StandardCharsets.US_ASCII));
         return socket;
     }

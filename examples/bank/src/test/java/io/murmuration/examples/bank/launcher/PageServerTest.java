@@ -12,6 +12,7 @@ import io.murmuration.examples.bank.fleet.NodeState;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -102,6 +103,20 @@ class PageServerTest {
 
         assertThat(forwarded).isEmpty();
         assertThat(NodeState.of(fleet.dir())).singleElement().matches(NodeState::isHealthy);
+    }
+
+    @Test
+    void anotherNameReadsNothing() throws Exception {
+        try (Socket socket = new Socket(page.url().getHost(), page.url().getPort())) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream()
+                    .write("GET /accounts HTTP/1.1\r\nHost: rebound.example\r\nConnection: close\r\n\r\n"
+                            .getBytes(StandardCharsets.US_ASCII));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .startsWith("HTTP/1.1 403 ");
+        }
+        assertThat(forwarded).isEmpty();
     }
 
     @Test
