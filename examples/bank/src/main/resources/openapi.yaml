@@ -436,12 +436,11 @@ components:
     idempotencyKey:
       name: Idempotency-Key
       in: header
-      description: Identifies this payment across retries. The node generates one if it is missing.
+      description: Identifies this payment across retries. The node generates one if it is missing. A key with letters of other scripts is sent in UTF-8, or in its stored form as for an AccountId.
       schema:
         type: string
         minLength: 1
         maxLength: 128
-        pattern: '^[!-~]([ -~]*[!-~])?$'
   headers:
     idempotencyKey:
       description: The request's key, or the generated one. Also sent with errors.
@@ -501,7 +500,11 @@ components:
   schemas:
     AccountId:
       type: string
-      pattern: '^[A-Za-z0-9_-]{1,64}$'
+      description: |
+        Letters and digits of any script, hyphens and underscores. An id that is not ASCII is normalized to NFC and stored as
+        "xu--" and its Punycode, which must not exceed 64 characters either. Requests may use both forms.
+      minLength: 1
+      maxLength: 64
     Amount:
       type: integer
       format: int64

@@ -50,7 +50,9 @@ export function mountAccounts() {
   onClick(byId('next'), () => go(next));
   onClick(byId('find'), () => {
     const id = validated(form, result, () => idOf(form.elements.account));
-    if (id) {
+    if (id && /[^\w-]/.test(id)) {
+      showBalance(id, result);
+    } else if (id) {
       say(result, 'note', `The list starts at ${id}.`);
       go(before(id));
     }
@@ -76,6 +78,12 @@ async function open(id, result) {
   } else {
     say(result, 'done', answer.created ? `Opened ${id}.` : `${id} is already open.`);
   }
+}
+
+/** The list is sorted by the stored ids, so an id that is not ASCII cannot be found by its start. */
+async function showBalance(id, result) {
+  const answer = await request('GET', `accounts/${id}`);
+  say(result, answer.code ? 'problem' : 'note', answer.code ? answer.detail : `${id} holds ${money(answer.balance)}.`);
 }
 
 /** Prefers a linearizable read, and falls back to one node's state. */

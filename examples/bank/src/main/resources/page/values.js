@@ -32,10 +32,10 @@ export function centsOf(field) {
 }
 
 export function idOf(field) {
-  const text = field.value.trim();
-  if (!/^[A-Za-z0-9_-]{1,64}$/.test(text)) {
+  const text = field.value.trim().normalize();
+  if (!/^[\p{L}\p{M}\p{Nd}_-]{1,64}$/u.test(text)) {
     const problem = text ? `"${text}" is not an account id.` : 'The account id is missing.';
-    throw new Invalid(field, `${problem} Use 1 to 64 letters from A to Z, digits, hyphens and underscores.`);
+    throw new Invalid(field, `${problem} Use 1 to 64 letters, digits, hyphens and underscores.`);
   }
   return text;
 }

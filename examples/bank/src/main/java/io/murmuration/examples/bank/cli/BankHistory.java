@@ -13,15 +13,17 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Identifies the history of the groups that hold some accounts. A restore or recovery gives a group a new id.
  *
  * @param header the first line of the progress in this history
- * @param formerHeader the one that 0.2.0 wrote, which names only the first account's shard
+ * @param formerHeaders those that 0.2.0 may have written. It named one shard: that of the first account in the rows
+ *     that it accepted.
  * @param witnesses an account of each shard
  */
-record BankHistory(String header, String formerHeader, List<String> witnesses) {
+record BankHistory(String header, List<String> formerHeaders, List<String> witnesses) {
     private static final Set<String> HALTED_ROLES = Set.of("forked", "duplicate", "superseded");
 
     /** Opens the accounts, because a shard's reply to that names its group. */
@@ -35,7 +37,7 @@ record BankHistory(String header, String formerHeader, List<String> witnesses) {
         }
         if (!view.isSharded()) {
             String header = files.header(view.groupId());
-            return new BankHistory(header, header, List.of());
+            return new BankHistory(header, List.of(), List.of());
         }
         NavigableMap<Integer, String> ids = new TreeMap<>();
         NavigableMap<Integer, String> witnesses = new TreeMap<>();
@@ -43,11 +45,11 @@ record BankHistory(String header, String formerHeader, List<String> witnesses) {
             ids.putIfAbsent(reply.path("shard").asInt(), reply.path("groupId").asText());
             witnesses.putIfAbsent(reply.path("shard").asInt(), account);
         });
-        String first = replies.values().stream()
-                .map(reply -> reply.path("groupId").asText())
-                .findFirst()
-                .orElse("sharded");
-        return new BankHistory(files.header(ids), files.header(first), List.copyOf(witnesses.values()));
+        // "sharded" stood for the shard if no row was accepted.
+        List<String> former = Stream.concat(ids.values().stream(), Stream.of("sharded"))
+                .map(id -> files.header(id))
+                .toList();
+        return new BankHistory(files.header(ids), former, List.copyOf(witnesses.values()));
     }
 
     private static NodeView view(Connection connection) throws InterruptedException {

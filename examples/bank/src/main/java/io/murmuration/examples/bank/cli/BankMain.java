@@ -6,7 +6,7 @@ import io.murmuration.examples.bank.client.BankClient;
 import io.murmuration.examples.bank.client.Call;
 import io.murmuration.examples.bank.client.Reply;
 import io.murmuration.examples.bank.fleet.FleetException;
-import io.murmuration.examples.bank.ledger.BankCommand;
+import io.murmuration.examples.bank.ledger.Names;
 import io.murmuration.examples.bank.payments.PaymentFileException;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +122,7 @@ public final class BankMain implements Runnable {
             @Option(names = "--key", description = "The idempotency key, for safe retries.") @Nullable String key,
             @Mixin Connection connection)
             throws InterruptedException {
-        if (from.equals(to)) {
+        if (account(from).equals(account(to))) {
             throw usage("The source and destination accounts must differ.");
         }
         return ask(connection, Call.payment(account(from), account(to), amount(cents), key(key)));
@@ -229,11 +229,10 @@ public final class BankMain implements Runnable {
     }
 
     private String account(String id) {
-        if (!BankCommand.ACCOUNT.matcher(id).matches()) {
-            throw usage("\"" + id + "\" is not a valid account id; use 1 to 64 letters, digits, hyphens and"
-                    + " underscores.");
+        if (!Names.ACCOUNT.isValid(id)) {
+            throw usage("\"" + id + "\" is not a valid account id; use " + Names.ACCOUNT.rule() + ".");
         }
-        return id;
+        return Names.stored(id);
     }
 
     private long amount(long cents) {
@@ -244,8 +243,8 @@ public final class BankMain implements Runnable {
     }
 
     private @Nullable String key(@Nullable String key) {
-        if (key != null && !BankCommand.isPaymentId(key)) {
-            throw usage("The key must have 1 to 128 printable characters.");
+        if (key != null && !Names.PAYMENT.isValid(key)) {
+            throw usage("The key must have " + Names.PAYMENT.rule() + ".");
         }
         return key;
     }

@@ -95,13 +95,22 @@ final class LoadCommand implements Callable<Integer> {
     private void prepare(ProgressFiles files, BankHistory history, Console console) throws IOException {
         if (resend) {
             files.restart(history.header());
-        } else if (files.convert(history.formerHeader(), history.header())) {
+        } else if (convert(files, history)) {
             console.say("Warning: version 0.2.0 began this load, and did not record every shard. If a shard has been"
                     + " restored or recovered since, run the load again with --resend.");
         } else if (files.isForeign(history.header())) {
             throw new FleetException("No payment was sent: " + file + " was loaded before the bank or one of its"
                     + " shards was restored or recovered, or into another bank." + RESEND);
         }
+    }
+
+    private static boolean convert(ProgressFiles files, BankHistory history) throws IOException {
+        for (String former : history.formerHeaders()) {
+            if (files.convert(former, history.header())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Tally load(PaymentFile payments, BankHistory history, Loader loader, Console console)

@@ -1,5 +1,6 @@
 package io.murmuration.examples.bank.client;
 
+import io.murmuration.examples.bank.ledger.Names;
 import io.murmuration.examples.bank.payments.Row;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -7,7 +8,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to the bank, for any node. It is safe to retry, because a payment carries its idempotency key.
+ * A request to the bank, for any node. It is safe to retry, because a payment carries its idempotency key. Ids are sent
+ * in their {@linkplain Names stored form}, which fits into a header, and which every release accepts.
  *
  * @param method GET, PUT or POST
  * @param path the path, with the query if there is one
@@ -36,7 +38,7 @@ public record Call(
      * @return the call
      */
     public static Call open(String account) {
-        return new Call("PUT", "/accounts/" + account, null, null);
+        return new Call("PUT", "/accounts/" + Names.stored(account), null, null);
     }
 
     /**
@@ -49,15 +51,17 @@ public record Call(
      * @return the call
      */
     public static Call payment(@Nullable String from, @Nullable String to, long amount, @Nullable String key) {
-        String known = key == null ? UUID.randomUUID().toString() : key;
+        String known = key == null ? UUID.randomUUID().toString() : Names.stored(key);
         String only = "{\"amount\":" + amount + "}";
-        if (from == null) {
-            return new Call("POST", "/accounts/" + to + "/deposits", only, known);
+        String payer = from == null ? null : Names.stored(from);
+        String payee = to == null ? null : Names.stored(to);
+        if (payer == null) {
+            return new Call("POST", "/accounts/" + payee + "/deposits", only, known);
         }
-        if (to == null) {
-            return new Call("POST", "/accounts/" + from + "/withdrawals", only, known);
+        if (payee == null) {
+            return new Call("POST", "/accounts/" + payer + "/withdrawals", only, known);
         }
-        String both = "{\"from\":\"" + from + "\",\"to\":\"" + to + "\",\"amount\":" + amount + "}";
+        String both = "{\"from\":\"" + payer + "\",\"to\":\"" + payee + "\",\"amount\":" + amount + "}";
         return new Call("POST", "/transfers", both, known);
     }
 
@@ -79,7 +83,8 @@ public record Call(
      * @return the call
      */
     public static Call transferState(String from, String key) {
-        return get("/transfers?from=" + from + "&key=" + URLEncoder.encode(key, StandardCharsets.UTF_8));
+        return get("/transfers?from=" + Names.stored(from) + "&key="
+                + URLEncoder.encode(Names.stored(key), StandardCharsets.UTF_8));
     }
 
     boolean reads() {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import io.murmuration.examples.bank.ledger.BankCommand;
+import io.murmuration.examples.bank.ledger.Names;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.LinkedHashMap;
@@ -96,14 +96,13 @@ final class Body {
         return account(field, parser.getText());
     }
 
+    /** Returns the stored form of an account id. */
     static String account(String field, String text) {
-        if (!BankCommand.ACCOUNT.matcher(text).matches()) {
+        if (!Names.ACCOUNT.isValid(text)) {
             throw malformed(
-                    field,
-                    "The account id \"" + shown(text)
-                            + "\" is invalid; use 1 to 64 letters, digits, hyphens and underscores.");
+                    field, "The account id \"" + shown(text) + "\" is invalid; use " + Names.ACCOUNT.rule() + ".");
         }
-        return text;
+        return Names.stored(text);
     }
 
     private static String kind(JsonParser parser) {

@@ -1,6 +1,6 @@
 package io.murmuration.examples.bank.http;
 
-import io.murmuration.examples.bank.ledger.BankCommand;
+import io.murmuration.examples.bank.ledger.Names;
 import java.util.List;
 import java.util.UUID;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -11,7 +11,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * The header that identifies a payment across retries. The response always carries one: the request's own, or a
  * generated one.
  *
- * @param value 1 to 128 printable characters
+ * @param value its stored form, which is ASCII
  * @param usable false if the request's key is invalid, and another was generated for the response
  */
 record IdempotencyKey(String value, boolean usable) {
@@ -22,14 +22,15 @@ record IdempotencyKey(String value, boolean usable) {
         if (given.isEmpty()) {
             return new IdempotencyKey(UUID.randomUUID().toString(), true);
         }
-        boolean usable = given.size() == 1 && BankCommand.isPaymentId(given.get(0));
-        return new IdempotencyKey(usable ? given.get(0) : UUID.randomUUID().toString(), usable);
+        boolean usable = given.size() == 1 && Names.PAYMENT.isValid(given.get(0));
+        return new IdempotencyKey(
+                usable ? Names.stored(given.get(0)) : UUID.randomUUID().toString(), usable);
     }
 
     String paymentId() {
         if (!usable) {
             throw new Problem.Thrown(Problem.malformed(
-                    NAME, "The header Idempotency-Key must appear once, with 1 to 128 printable characters."));
+                    NAME, "The header Idempotency-Key must appear once, with " + Names.PAYMENT.rule() + "."));
         }
         return value;
     }

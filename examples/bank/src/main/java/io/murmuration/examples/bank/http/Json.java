@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.murmuration.examples.bank.ledger.BankCommand.Receipt;
 import io.murmuration.examples.bank.ledger.Ledger;
+import io.murmuration.examples.bank.ledger.Names;
 import java.time.Instant;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -25,7 +26,7 @@ final class Json {
     }
 
     static ObjectNode account(String account, long balance) {
-        return object().put("account", account).put("balance", balance);
+        return object().put("account", Names.ACCOUNT.shown(account)).put("balance", balance);
     }
 
     static ObjectNode receipt(Receipt receipt) {
@@ -36,6 +37,7 @@ final class Json {
         ObjectNode json = object();
         ArrayNode accounts = json.putArray("accounts");
         page.accounts().forEach(one -> accounts.add(account(one.account(), one.balance())));
+        // The stored form needs no escaping in a URL, and nodes of every release accept it.
         return json.put("next", page.next());
     }
 

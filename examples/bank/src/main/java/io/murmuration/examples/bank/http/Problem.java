@@ -1,6 +1,7 @@
 package io.murmuration.examples.bank.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.examples.bank.ledger.Names;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -73,7 +74,8 @@ public record Problem(
     }
 
     static Problem notOpen(String account, @Nullable Long index) {
-        String detail = "The account " + account + " is not open; open it with PUT /accounts/" + account + ".";
+        String name = Names.ACCOUNT.shown(account);
+        String detail = "The account " + name + " is not open; open it with PUT /accounts/" + name + ".";
         return new Problem(404, "no-such-account", "No such account", detail, null, index);
     }
 

@@ -2,9 +2,9 @@ package io.murmuration.examples.bank.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Explanation;
-import io.murmuration.examples.bank.ledger.BankCommand;
 import io.murmuration.examples.bank.ledger.BankCommand.Balance;
 import io.murmuration.examples.bank.ledger.Ledger.Page;
+import io.murmuration.examples.bank.ledger.Names;
 import io.murmuration.examples.bank.ledger.ShardCommand.Deposit;
 import io.murmuration.examples.bank.ledger.ShardCommand.Open;
 import io.murmuration.examples.bank.ledger.ShardCommand.Transfer;
@@ -112,12 +112,14 @@ final class ShardedBackend implements Backend {
     private CompletionStage<HttpResponse> transferState(RequestOptions options) {
         String from = Body.account("from", options.query("from").orElse(""));
         String key = options.query("key")
-                .filter(BankCommand::isPaymentId)
+                .filter(Names.PAYMENT::isValid)
+                .map(Names::stored)
                 .orElseThrow(() -> new Problem.Thrown(
                         Problem.malformed("key", "The key must be the transfer's Idempotency-Key, URL-encoded.")));
         return bank.query(new TransferOf(from, key), readTimeout(options))
                 .thenApply(found -> found.map(state -> fromShard(200, from, json(state)))
-                        .orElseGet(() -> Problem.noSuchTransfer(from).response()));
+                        .orElseGet(() -> Problem.noSuchTransfer(Names.ACCOUNT.shown(from))
+                                .response()));
     }
 
     private CompletionStage<HttpResponse> placement(RequestOptions options) {
@@ -140,11 +142,11 @@ final class ShardedBackend implements Backend {
     private static ObjectNode json(TransferState state) {
         ObjectNode json = Json.object().put("state", state.stage().name().toLowerCase(Locale.ROOT));
         json.put("reason", state.reason() == null ? null : state.reason().code());
-        ObjectNode from = json.putObject("from").put("account", state.from());
+        ObjectNode from = json.putObject("from").put("account", Names.ACCOUNT.shown(state.from()));
         if (state.stage() != TransferState.Stage.REFUSED) {
             from.put("balance", state.fromBalance());
         }
-        json.putObject("to").put("account", state.to());
+        json.putObject("to").put("account", Names.ACCOUNT.shown(state.to()));
         return json.put("amount", state.cents()).put("index", state.index());
     }
 

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /** Forwards the page's reads and payments to the nodes, preferring those that are under no fault. Thread-safe. */
 final class ApiForwarder implements AutoCloseable {
-    private static final Pattern PATH = Pattern.compile("/total|/transfers|/accounts(/[\\w-]+){0,2}");
+    private static final Pattern PATH = Pattern.compile("/total|/transfers|/accounts(/[\\w%-]+){0,2}");
     private static final Set<String> METHODS = Set.of("GET", "PUT", "POST");
     private static final String KEY = "Idempotency-Key";
     private static final int BODY_BYTES_MAX = 64 * 1024;
@@ -50,7 +50,8 @@ final class ApiForwarder implements AutoCloseable {
         if (payment && (key == null || !BankCommand.isPaymentId(key))) {
             return Response.of(Problem.malformed(
                     KEY,
-                    "A payment on this port needs the header Idempotency-Key, with 1 to 128 printable characters."));
+                    "A payment on this port needs the header Idempotency-Key, with 1 to 128 printable ASCII"
+                            + " characters."));
         }
         Call call = payment
                 ? new Call(method, target(exchange), new String(body, StandardCharsets.UTF_8), key)

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** The bank's commands. Their constructors validate them, so that the ledger never sees an invalid one. */
 public sealed interface BankCommand {
-    /** The pattern of a valid account id. */
+    /** The pattern of a stored account id. {@link Names} converts ids in other scripts to it. */
     Pattern ACCOUNT = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     /** The longest payment id. */

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes a text file and splits it at LF, CRLF and CR, in bounded memory. */
@@ -18,9 +19,22 @@ final class LineReader implements Closeable {
     /** A longer line is truncated to one character more than this. */
     static final int LENGTH_MAX = 64 * 1024;
 
+    /** Stands for bytes whose encoding is unknown. No value of a payment may contain it. */
+    static final String UNDECODABLE = "\uFFFD";
+
     private static final String BYTE_ORDER_MARK = "\uFEFF";
+    private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
+    private static final Pattern NON_ASCII = Pattern.compile("[^\\x00-\\x7F]+");
+    private static final Pattern ACCENTED = Pattern.compile("\\p{IsLatin}{1,2}");
+
+    /** Enough for {@link #LENGTH_MAX} characters and one more, even if they are still bytes of UTF-8. */
+    private static final int UNDECODED_MAX = 4 * LENGTH_MAX;
 
     private final Reader in;
+
+    /** Whether {@link #in} returns bytes, because the file does not declare its encoding. */
+    private final boolean undeclared;
+
     private final char[] buffer = new char[8192];
     private int position;
     private int limit;
@@ -36,8 +50,9 @@ final class LineReader implements Closeable {
      */
     record Line(long number, long lfNumber, String text) {}
 
-    private LineReader(Reader in) {
-        this.in = in;
+    private LineReader(InputStream bytes, @Nullable Charset charset) {
+        this.in = new InputStreamReader(bytes, charset == null ? StandardCharsets.ISO_8859_1 : charset);
+        this.undeclared = charset == null;
     }
 
     static LineReader open(Path path) throws IOException {
@@ -49,25 +64,47 @@ final class LineReader implements Closeable {
             if (start.equals("504b0304") || start.equals("d0cf11e0")) {
                 throw new PaymentFileException(path, "it is a workbook or an archive, not text. Save it as CSV.");
             }
-            return new LineReader(new InputStreamReader(bytes, charset(start)));
+            return new LineReader(bytes, charset(start));
         } catch (IOException e) {
             bytes.close();
             throw e;
         }
     }
 
-    /**
-     * Detects the encoding from a byte order mark or from the zero bytes of UTF-16. UTF-8 also serves for Windows-1252
-     * and its relatives: every value of a payment is ASCII, and other bytes become U+FFFD, which no value may contain.
-     */
-    private static Charset charset(String startHex) {
+    /** Detects the encoding from a byte order mark or from the zero bytes of UTF-16; null if there is neither. */
+    private static @Nullable Charset charset(String startHex) {
         if (startHex.equals("fffe0000") || startHex.equals("0000feff")) {
             return Charset.forName("UTF-32");
         }
         if (startHex.matches("fffe.*|((?!00)..00){2}")) {
             return StandardCharsets.UTF_16LE;
         }
-        return startHex.matches("feff.*|(00(?!00)..){2}") ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
+        if (startHex.startsWith("efbbbf")) {
+            return StandardCharsets.UTF_8;
+        }
+        return startHex.matches("feff.*|(00(?!00)..){2}") ? StandardCharsets.UTF_16BE : null;
+    }
+
+    /**
+     * Decodes UTF-8, and else the accents of Windows-1252: one or two letters next to an ASCII letter. A longer run is
+     * more likely another script in its own code page, and guessing would send money to a garbled name.
+     */
+    private static String decode(String bytes) {
+        return NON_ASCII.matcher(bytes).replaceAll(run -> {
+            byte[] raw = run.group().getBytes(StandardCharsets.ISO_8859_1);
+            String utf8 = new String(raw, StandardCharsets.UTF_8);
+            String western = new String(raw, WINDOWS_1252);
+            boolean inWord = isLetterAt(bytes, run.start() - 1) || isLetterAt(bytes, run.end());
+            return utf8.contains(UNDECODABLE)
+                            && inWord
+                            && ACCENTED.matcher(western).matches()
+                    ? western
+                    : utf8;
+        });
+    }
+
+    private static boolean isLetterAt(String text, int index) {
+        return index >= 0 && index < text.length() && Character.isLetter(text.charAt(index));
     }
 
     /** Returns the next line, or null at the end of the file. */
@@ -89,12 +126,13 @@ final class LineReader implements Closeable {
             if (c == '\n' || c == '\r') {
                 break;
             }
-            if (text.length() <= LENGTH_MAX) {
+            if (text.length() < UNDECODED_MAX) {
                 text.append(c);
             }
         }
+        String decoded = undeclared ? decode(text.toString()) : text.toString();
+        String line = decoded.substring(0, Math.min(decoded.length(), LENGTH_MAX + 1));
         // Concatenated files have a byte order mark at the start of each part.
-        String line = text.toString();
         return new Line(++number, lfNumber, line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line);
     }
 

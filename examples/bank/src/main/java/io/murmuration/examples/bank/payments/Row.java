@@ -1,6 +1,7 @@
 package io.murmuration.examples.bank.payments;
 
-import io.murmuration.examples.bank.ledger.BankCommand;
+import io.murmuration.examples.bank.ledger.Names;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -57,27 +58,36 @@ public record Row(
         return of(line, fields[0], fields[1], fields[2], fields[3]);
     }
 
-    /** Validates the four fields of a payment; an empty account is an absent one. */
+    /** Validates and normalizes the four fields of a payment; an empty account is an absent one. */
     static Parsed of(long line, String id, String from, String to, String cents) {
-        if (!BankCommand.isPaymentId(id)) {
-            return new Bad(line, "the id must have 1 to 128 printable characters");
+        if (!Names.PAYMENT.isValid(id)) {
+            return new Bad(line, "the id must have " + Names.PAYMENT.rule() + hint(id, ""));
         }
         if (from.isEmpty() && to.isEmpty()) {
             return new Bad(line, "neither from nor to names an account");
         }
-        if (!from.isEmpty() && !BankCommand.ACCOUNT.matcher(from).matches()) {
-            return new Bad(line, "from is not an account id: " + shown(from));
+        String rule = "; use " + Names.ACCOUNT.rule();
+        if (!from.isEmpty() && !Names.ACCOUNT.isValid(from)) {
+            return new Bad(line, "from is not an account id: " + shown(from) + hint(from, rule));
         }
-        if (!to.isEmpty() && !BankCommand.ACCOUNT.matcher(to).matches()) {
-            return new Bad(line, "to is not an account id: " + shown(to));
+        if (!to.isEmpty() && !Names.ACCOUNT.isValid(to)) {
+            return new Bad(line, "to is not an account id: " + shown(to) + hint(to, rule));
         }
-        if (from.equals(to)) {
+        String payer = from.isEmpty() ? null : Names.ACCOUNT.shown(from);
+        String payee = to.isEmpty() ? null : Names.ACCOUNT.shown(to);
+        if (Objects.equals(payer, payee)) {
             return new Bad(line, "from and to are the same account");
         }
         long amount = amount(cents);
         return amount > 0
-                ? new Good(new Row(line, id, from.isEmpty() ? null : from, to.isEmpty() ? null : to, amount))
+                ? new Good(new Row(line, Names.PAYMENT.shown(id), payer, payee, amount))
                 : new Bad(line, "the amount must be a positive whole number of cents, in digits only: " + shown(cents));
+    }
+
+    private static String hint(String invalid, String otherwise) {
+        return invalid.contains(LineReader.UNDECODABLE)
+                ? "; the encoding is unknown, so save the file as UTF-8"
+                : otherwise;
     }
 
     /** Returns the amount, or 0 if it is invalid. */

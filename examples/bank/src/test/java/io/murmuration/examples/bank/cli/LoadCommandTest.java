@@ -41,8 +41,10 @@ class LoadCommandTest {
     private volatile int refusedWith = 409;
     private volatile String view = "{\"groupId\":\"g1\"}";
 
-    /** The group of the shard that holds the account b. That of the others is g1. */
+    /** The group of the shard that holds the account b. */
     private volatile String secondShard = "h1";
+
+    private volatile String firstShard = "g1";
 
     private volatile Runnable onPayment = () -> {};
 
@@ -209,6 +211,19 @@ class LoadCommandTest {
     }
 
     @Test
+    void resumesShardedProgressOfFormatOneThoughARowThatWasInvalidNamesTheFirstAccount() throws Exception {
+        shard();
+        Files.writeString(file, "p1,,b,1\né2,,Aaron,2\n");
+        secondShard = "g1";
+        firstShard = "f1";
+        writeUntaggedProgress("1 csv\n");
+
+        assertThat(load()).isZero();
+
+        assertThat(keys).containsExactly("xu--2-9fa");
+    }
+
+    @Test
     void resendsRowsWhoseIdsMayBeForgottenOnlyIfAsked() throws Exception {
         writeUntaggedProgress("since 1000\n1 csv\n2 csv\n");
         view = "{\"groupId\":\"g2\"}";
@@ -250,7 +265,7 @@ class LoadCommandTest {
             send(
                     exchange,
                     200,
-                    "{\"shard\":%d,\"groupId\":\"%s\"}".formatted(second ? 1 : 0, second ? secondShard : "g1"));
+                    "{\"shard\":%d,\"groupId\":\"%s\"}".formatted(second ? 1 : 0, second ? secondShard : firstShard));
             return;
         }
         boolean payment = exchange.getRequestMethod().equals("POST");

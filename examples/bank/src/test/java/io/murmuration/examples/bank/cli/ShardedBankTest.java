@@ -222,6 +222,25 @@ class ShardedBankTest {
     }
 
     @Test
+    void loadsIdsOfAnyScriptAndKnowsThemHoweverTheyAreWritten() throws Exception {
+        Path file = Files.writeString(dir.resolve("names.csv"), "März-1,,José,100\nсчёт-2,Jose\u0301,李明,30\n");
+
+        assertThat(run("load", file.toString(), "--in-flight=1")).isZero();
+        assertThat(run("deposit", "Jose\u0301", "100", "--key", "Ma\u0308rz-1")).isZero();
+        assertThat(run("balance", "José")).isZero();
+
+        assertThat(output.toString()).contains("José: 70 cents");
+        assertThat(send(Call.get("/accounts/Jose%CC%81")).body().path("balance").asLong())
+                .isEqualTo(70);
+        assertThat(Books.of(client, WITHIN)).containsEntry("José", 70L).containsEntry("李明", 30L);
+        assertThat(send(Call.transferState("José", "счёт-2"))
+                        .body()
+                        .at("/to/account")
+                        .asText())
+                .isEqualTo("李明");
+    }
+
+    @Test
     void refusesTheDirectoryOfAnotherKindOfBankWithoutTouchingIt() throws Exception {
         Path sharded = Files.createDirectory(dir.resolve("sharded"));
         Path unsharded = Files.createDirectory(dir.resolve("unsharded"));

@@ -269,7 +269,7 @@ class BankHttpTest {
         "limit,       /accounts?limit=0",
         "limit,       /accounts?limit=1001",
         "limit,       /accounts?limit=many",
-        "after,       /accounts?after=%C3%A4"
+        "after,       /accounts?after=%E2%82%AC"
     })
     void aMalformedAddressNamesTheField(String field, String path) throws Exception {
         assertThat(problem(get(path), 400, "malformed").get("field").asText()).isEqualTo(field);
