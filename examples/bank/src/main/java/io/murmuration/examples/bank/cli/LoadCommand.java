@@ -9,12 +9,14 @@ import io.murmuration.examples.bank.payments.Loader;
 import io.murmuration.examples.bank.payments.PaymentFile;
 import io.murmuration.examples.bank.payments.ProgressFiles;
 import io.murmuration.examples.bank.payments.Row;
+import io.murmuration.examples.bank.payments.SimilarAccounts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -71,6 +73,12 @@ final class LoadCommand implements Callable<Integer> {
                     + " whose ids it does not remember.")
     private boolean resend;
 
+    @Option(
+            names = "--allow-similar-accounts",
+            description = "Go on although some accounts of the file differ only in letter case or in letters that look"
+                    + " alike, such as ALICE and alice. Each is an account of its own.")
+    private boolean allowSimilar;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (inFlight < 1 || inFlight > IN_FLIGHT_MAX) {
@@ -81,6 +89,7 @@ final class LoadCommand implements Callable<Integer> {
         }
         Console console = Console.of(spec.commandLine().getErr());
         PaymentFile payments = PaymentFile.scan(file);
+        checkSimilar(payments, console);
         ProgressFiles files = new ProgressFiles(connection.dir(), payments);
         try (BankClient client = new BankClient(connection.urls(), ATTEMPT_TIMEOUT)) {
             Loader loader = new Loader(client, inFlight, connection.timeout());
@@ -89,6 +98,16 @@ final class LoadCommand implements Callable<Integer> {
             Tally tally = load(payments, history, loader, console);
             int exit = report(tally);
             return exit == Exit.UNKNOWN || isUnchanged(history, loader, files, console) ? exit : Exit.UNKNOWN;
+        }
+    }
+
+    private void checkSimilar(PaymentFile payments, Console console) {
+        List<List<String>> similar = SimilarAccounts.among(payments.accounts());
+        similar.forEach(ids -> console.say("Similar accounts: " + String.join(", ", ids)));
+        if (!similar.isEmpty() && !allowSimilar) {
+            throw new FleetException("No account was opened and no payment was sent: " + file + " names accounts that"
+                    + " differ only in letter case or in letters that look alike. Write each account in one way, or"
+                    + " use --allow-similar-accounts if they are separate accounts.");
         }
     }
 

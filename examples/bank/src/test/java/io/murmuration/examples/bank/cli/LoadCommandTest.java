@@ -24,11 +24,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LoadCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private final AtomicInteger payments = new AtomicInteger();
+    private final AtomicInteger writes = new AtomicInteger();
 
     private final Set<String> keys = ConcurrentHashMap.newKeySet();
 
@@ -72,6 +75,27 @@ class LoadCommandTest {
         assertThat(payments).hasValue(4);
         assertThat(out.toString()).contains("refused 0, bad 0, not applied 2,");
         assertThat(err.toString()).contains("line 2: the id p2 was used for another payment");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ALICE, alice", "JOSÉ, josé", "STRASSE, Straße", "ΝΊΚΟΣ, Νίκος", "ipek, İpek", "bob, b\u043Eb", "a1, a１"
+    })
+    void namesSimilarAccountsBeforeAnyRequestAndGoesOnOnlyIfAsked(String one, String other) throws Exception {
+        Files.writeString(file, "p1,," + one + ",1\np2,,carol,1\np3,carol," + other + ",1\n");
+
+        assertThat(load()).isEqualTo(Exit.REJECTED);
+        assertThat(err.toString()).contains("Similar accounts: " + one + ", " + other, "--allow-similar-accounts");
+        assertThat(writes).hasValue(0);
+
+        assertThat(load("--allow-similar-accounts")).isZero();
+        assertThat(payments).hasValue(3);
+    }
+
+    @Test
+    void anAccentMakesAnotherName() throws Exception {
+        Files.writeString(file, "p1,,Jose,1\np2,,José,1\np3,,Jose\u0301,1\n");
+
+        assertThat(load()).isZero();
     }
 
     @Test
@@ -260,6 +284,7 @@ class LoadCommandTest {
     }
 
     private void answer(HttpExchange exchange) throws IOException {
+        writes.incrementAndGet();
         if (exchange.getRequestMethod().equals("PUT")) {
             boolean second = exchange.getRequestURI().getPath().endsWith("/b");
             send(
