@@ -33,6 +33,12 @@ final class Connection {
     private List<String> urls = new ArrayList<>();
 
     @Option(
+            names = "--discover",
+            description = "Ask the first node in --url that answers for all other members, and use them as if they were"
+                    + " listed. They receive the credentials too.")
+    private boolean discover;
+
+    @Option(
             names = "--token-file",
             paramLabel = "FILE",
             description = "A file with the admin token. Default: the value of " + TOKEN_VARIABLE + ".")
@@ -53,8 +59,21 @@ final class Connection {
     @Option(names = "--tls-key", paramLabel = "FILE", description = "Its key, in PEM. Default: MURMURATION_TLS_KEY.")
     private @Nullable String key = variable("MURMURATION_TLS_KEY");
 
-    /** One client for each URL, in order; at least one. */
+    private List<NodeClient> listed = List.of();
+
+    boolean discovers() {
+        return discover;
+    }
+
+    /** One client for each node; at least one. With {@code --discover}, each call asks for the nodes again. */
     List<NodeClient> open() {
+        if (listed.isEmpty()) {
+            listed = connect();
+        }
+        return discover ? RemoteCommand.firstAnswer(listed, MemberDiscovery::from) : listed;
+    }
+
+    private List<NodeClient> connect() {
         String fallback = variable("MURMURATION_URL");
         List<String> given = urls.isEmpty() && fallback != null ? List.of(fallback.split(",")) : urls;
         if (given.isEmpty()) {
@@ -74,7 +93,7 @@ final class Connection {
         return nodes.stream().map(url -> new NodeClient(http, url, token)).toList();
     }
 
-    private static URI parse(String text) {
+    static URI parse(String text) {
         try {
             URI url = new URI(text.strip().replaceFirst("/+$", ""));
             if (url.getRawUserInfo() != null) {

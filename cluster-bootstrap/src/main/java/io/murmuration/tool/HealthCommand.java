@@ -32,13 +32,17 @@ abstract class HealthCommand extends RemoteCommand {
 
     @Override
     public final Integer call() {
-        List<NodeClient> nodes = connection.open();
         while (true) {
+            List<NodeClient> nodes = awaitNodes();
             List<CommandException> failures = new ArrayList<>();
             List<ObjectNode> reports =
                     nodes.stream().map(node -> reportOrError(node, failures)).toList();
             boolean healthy =
                     reports.stream().allMatch(report -> report.path("healthy").asBoolean());
+            // A node that has just started may have named the members before it knew them all.
+            if (healthy && connection.discovers() && awaitNodes().size() > nodes.size()) {
+                continue;
+            }
             if (healthy || !wait || elapsed().plus(RETRY).compareTo(timeout()) >= 0) {
                 if (failures.size() == nodes.size()) {
                     throw combined(failures);
@@ -48,6 +52,21 @@ abstract class HealthCommand extends RemoteCommand {
             progress("Waiting: "
                     + reports.stream().flatMap(this::allProblems).findFirst().orElse("a node is not healthy."));
             pause(RETRY);
+        }
+    }
+
+    /** With {@code --wait}, the node that names the others may be restarting. */
+    private List<NodeClient> awaitNodes() {
+        while (true) {
+            try {
+                return connection.open();
+            } catch (CommandException failure) {
+                if (isFinal(failure) || !wait || elapsed().plus(RETRY).compareTo(timeout()) >= 0) {
+                    throw failure;
+                }
+                progress("Waiting: " + failure.getMessage());
+                pause(RETRY);
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -15,6 +16,7 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -37,10 +39,28 @@ final class NodeClient {
     private final URI url;
     private final @Nullable String token;
 
+    /** Why no request is sent, or null. */
+    private final @Nullable String unusable;
+
     NodeClient(HttpClient http, URI url, @Nullable String token) {
+        this(http, url, token, null);
+    }
+
+    private NodeClient(HttpClient http, URI url, @Nullable String token, @Nullable String unusable) {
+        this.unusable = unusable;
         this.http = http;
         this.url = url;
         this.token = token;
+    }
+
+    /** A client for another node, with the same credentials. */
+    NodeClient at(URI other) {
+        return new NodeClient(http, other, token);
+    }
+
+    /** Stands for a member without a usable URL, so that commands report it as unreachable instead of omitting it. */
+    NodeClient unreachableMember(String name, String why) {
+        return new NodeClient(http, URI.create(URLEncoder.encode(name, StandardCharsets.UTF_8)), null, why);
     }
 
     String url() {
@@ -84,6 +104,9 @@ final class NodeClient {
     }
 
     private HttpRequest.Builder request(String path) {
+        if (unusable != null) {
+            throw unreachable(unusable);
+        }
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + "/murmuration/" + path));
         return token == null ? request : request.header("Authorization", "Bearer " + token);
     }

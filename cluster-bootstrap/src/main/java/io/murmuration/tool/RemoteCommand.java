@@ -141,6 +141,9 @@ abstract class RemoteCommand implements Callable<Integer> {
 
     /** The node of a command that acts on one node, which must never fall back to another. */
     final NodeClient onlyNode() {
+        if (connection.discovers()) {
+            throw CommandException.unusable("This command acts on one node. Name it with --url, without --discover.");
+        }
         List<NodeClient> nodes = connection.open();
         if (nodes.size() > 1) {
             throw CommandException.unusable(

@@ -108,7 +108,7 @@ final class ServiceBackup {
                         "unknown_group",
                         "Group " + groups.get(i) + " has its replicas on " + RemoteCommand.names(voters)
                                 + ", and none of them answers at a listed URL." + downloads.failures()
-                                + " List all nodes in --url, separated by commas.");
+                                + " List all nodes in --url, separated by commas, or add --discover.");
             }
         }
     }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class AdminRoutes implements ManagementRouteProvider {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);
     private static final Set<String> ROOTS =
-            Set.of("groups", "services", "explain", "drain", "undrain", "operations", "backups", "console");
+            Set.of("groups", "services", "explain", "drain", "undrain", "operations", "backups", "console", "nodes");
     private static final AttributeKey<String> CALLER = AttributeKey.create("murmuration-caller", String.class);
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
     private static final Duration DOWNLOAD_STALL_TIMEOUT = Duration.ofSeconds(30);
@@ -47,6 +47,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
     private final LocalNode node;
     private final SharedReport statuses;
     private final SharedReport explanations;
+    private final SharedReport others;
     private final ClusterViews views;
     private final ConsoleFiles files;
     private final Operations operations;
@@ -63,6 +64,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
         this.node = new LocalNode(system);
         this.statuses = new SharedReport(() -> node.report(node::status));
         this.explanations = new SharedReport(node::explanations);
+        this.others = OtherNodes.report(system, node);
         this.views = ClusterViews.of(system);
         this.files = ConsoleFiles.of(system);
         this.operations = new Operations(system);
@@ -101,6 +103,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
         return switch (pattern) {
             case "groups" -> get(request, statuses::get);
             case "explain" -> get(request, explanations::get);
+            case "nodes" -> get(request, others::get);
             case "groups/*" -> get(request, () -> node.status(node.rules(), node.replica(subject)));
             case "groups/*/explain" -> get(request, () -> node.explain(node.rules(), node.replica(subject)));
             case "groups/*/view" -> get(request, () -> views.view(subject));

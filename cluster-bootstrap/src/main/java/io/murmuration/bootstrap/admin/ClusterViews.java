@@ -3,6 +3,7 @@ package io.murmuration.bootstrap.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.sharding.ShardedService;
+import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.http.javadsl.model.Uri;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the views of other nodes for the console: through Pekko remoting, or from their management port if remoting
@@ -74,6 +76,22 @@ final class ClusterViews implements Extension {
     /** Whether a node can be asked without remoting. */
     boolean knowsUrlOf(String node) {
         return http.urlOf(node) != null;
+    }
+
+    /** The base URL of a node's management port as it last announced it, or null. */
+    @Nullable
+    String urlOf(String node) {
+        URI url = http.urlOf(node);
+        return url == null ? null : url.toString().replaceFirst("/murmuration$", "");
+    }
+
+    /** Asks for a view of no group, because even a refusal carries the node's URL. Never fails, and ends soon. */
+    CompletableFuture<Void> refreshUrlOf(String node) {
+        CompletableFuture<JsonNode> answer = new CompletableFuture<>();
+        messenger.tell(new ViewMessenger.Ask(node, "", answer), ActorRef.noSender());
+        long millis = knowsUrlOf(node) ? REMOTING_HEAD_START.toMillis() : TIMEOUT_MILLIS;
+        return CompletableFuture.allOf(
+                answer.orTimeout(millis, TimeUnit.MILLISECONDS).exceptionally(refusedOrSilent -> Documents.object()));
     }
 
     CompletionStage<ObjectNode> view(String group) {
