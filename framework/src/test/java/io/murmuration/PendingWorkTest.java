@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Timers and effects under overload and redeployment, on a real single-node group. */
@@ -215,6 +216,7 @@ class PendingWorkTest {
 
     @Test
     @Tag("slow")
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void aHundredThousandParkedTimersWriteNothingAndAllFireWhenTheReceiverReturns() {
         AtomicBoolean up = new AtomicBoolean();
         Set<String> received = ConcurrentHashMap.newKeySet();
