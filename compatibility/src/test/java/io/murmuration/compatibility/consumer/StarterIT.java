@@ -122,6 +122,7 @@ final class StarterIT {
         try (Child cluster = runCluster(mavenArguments)) {
             assertThat(Http.post(port + 1, "/items/bolt/restock/10")).isEqualTo("200 10");
             assertThat(Http.post(port + 2, "/items/bolt/reserve/3", "order-17")).isEqualTo("200 7");
+            assertThat(Http.send("HEAD", port + 3, "/items/bolt").join()).isEqualTo("200 ");
             assertThat(Http.get(port + 21, "/cluster/members")).startsWith("200 ");
             assertThat(Http.get(port + 21, "/metrics")).contains("murmuration_role{");
             String answer =

@@ -46,13 +46,17 @@ final class HttpApi {
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
+            boolean head = exchange.getRequestMethod().equals("HEAD");
             Response response = route(
-                    exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath(),
+                    (head ? "GET" : exchange.getRequestMethod()) + " "
+                            + exchange.getRequestURI().getPath(),
                     exchange.getRequestHeaders().getFirst("Idempotency-Key"));
             byte[] body = (response.body() + "\n").getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-            exchange.sendResponseHeaders(response.status(), body.length);
-            exchange.getResponseBody().write(body);
+            exchange.sendResponseHeaders(response.status(), head ? -1 : body.length);
+            if (!head) {
+                exchange.getResponseBody().write(body);
+            }
         }
     }
 

@@ -70,8 +70,8 @@ final class HttpApi implements HttpHandler {
         }
         String name = path.group(2);
         return switch (request.getRequestMethod() + " " + path.group(1) + Objects.toString(path.group(3), "")) {
-            case "GET items" -> available(item(name));
-            case "GET reservations" -> reservation(id(name));
+            case "GET items", "HEAD items" -> available(item(name));
+            case "GET reservations", "HEAD reservations" -> reservation(id(name));
             case "POST items/restock" ->
                 inventory
                         .ask(key(request), new Restock(item(name), number(request, "quantity", QUANTITY_MAX)))

@@ -97,6 +97,9 @@ final class ServiceTest {
         assertThat(send("GET", "/items/a%22b")).startsWith("400 ").contains("a\\\"b");
         assertThat(send("GET", restock + 1)).startsWith("404 ").contains("POST /items/ITEM/restock");
         assertThat(send("HEAD", "/")).isEqualTo("404 ");
+        assertThat(send("HEAD", restock + 1, "head")).isEqualTo("404 ");
+        assertThat(send("HEAD", "/reservations/1")).isEqualTo("400 ");
+        assertThat(send("HEAD", "/items/nut")).isEqualTo("200 ");
         assertThat(send("GET", "/items/nut")).isEqualTo("200 {\"available\":1}");
     }
 

@@ -220,6 +220,7 @@ public final class BankRoutes extends AllDirectives {
     private Route methodNotAllowed(List<MethodRejection> rejections) {
         String allowed = rejections.stream()
                 .map(rejection -> rejection.supported().name())
+                .map(method -> method.equals("GET") ? "GET, HEAD" : method)
                 .distinct()
                 .sorted()
                 .reduce((one, other) -> one + ", " + other)

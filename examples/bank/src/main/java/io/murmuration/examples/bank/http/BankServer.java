@@ -108,6 +108,7 @@ public final class BankServer {
                 .withIdleTimeout(scala.concurrent.duration.Duration.fromNanos(IDLE_AT_MOST.toNanos()));
         // By default Pekko returns 503 for requests in flight at shutdown, which in this API means "not applied".
         return defaults.withTimeouts(timeouts)
+                .withTransparentHeadRequests(true)
                 .withTerminationDeadlineExceededResponse(Problem.stopped().response());
     }
 

@@ -38,8 +38,7 @@ final class ApiForwarder implements AutoCloseable {
         return METHODS.contains(method) && (PATH.matcher(path).matches() || (sharded && path.equals("/placement")));
     }
 
-    Response forward(HttpExchange exchange) throws IOException, InterruptedException {
-        String method = exchange.getRequestMethod();
+    Response forward(String method, HttpExchange exchange) throws IOException, InterruptedException {
         byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
         if (body.length > BODY_BYTES_MAX) {
             return Response.of(Problem.tooLarge());

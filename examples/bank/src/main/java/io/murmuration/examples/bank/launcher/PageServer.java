@@ -101,14 +101,14 @@ public final class PageServer implements AutoCloseable {
     }
 
     private Response respond(HttpExchange exchange) throws IOException, InterruptedException {
-        String method = exchange.getRequestMethod();
+        String method = exchange.getRequestMethod().equals("HEAD") ? "GET" : exchange.getRequestMethod();
         String path = exchange.getRequestURI().getRawPath();
         Optional<Problem> refusal = guard.refusal(method, name -> headers(exchange, name));
         if (refusal.isPresent()) {
             return Response.of(refusal.get());
         }
         if (api.handles(method, path)) {
-            return api.forward(exchange);
+            return api.forward(method, exchange);
         }
         if (method.equals("GET") && path.equals(ViewCollector.PATH)) {
             return Response.json(200, views.collect(states.get()));
@@ -137,11 +137,12 @@ public final class PageServer implements AutoCloseable {
         headers.set("Content-Type", response.contentType());
         boolean inBody = response.status() >= 400 && headers(exchange, "prefer").contains(PageFiles.STATUS_IN_BODY);
         int status = inBody ? 200 : response.status();
+        byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
         if (exchange.getRequestMethod().equals("HEAD")) {
+            headers.set("Content-Length", String.valueOf(body.length));
             exchange.sendResponseHeaders(status, -1);
             return;
         }
-        byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, body.length);
         exchange.getResponseBody().write(body);
     }

@@ -14,6 +14,7 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -21,8 +22,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
@@ -353,6 +356,36 @@ class BankHttpTest {
         HttpResponse<String> wrong = get("/accounts/a/deposits");
         problem(wrong, 405, "method-not-allowed");
         assertThat(wrong.headers().firstValue("Allow")).hasValue("POST");
+    }
+
+    @Test
+    void answersHeadLikeGetOnEveryDescribedPath() throws Exception {
+        put("/accounts/a");
+        List<String> paths = get("/openapi.yaml")
+                .body()
+                .lines()
+                .filter(line -> line.matches("  /.*:"))
+                .map(line -> line.strip().replace(":", "").replace("{id}", "a"))
+                .collect(Collectors.toCollection(ArrayList::new));
+        assertThat(paths).contains("/", "/events", "/accounts/a", "/accounts/a/deposits");
+        paths.add("/page/bank.js");
+
+        for (String path : paths) {
+            HttpResponse<String> head = client.send(
+                    request(path).method("HEAD", BodyPublishers.noBody()).build(), BodyHandlers.ofString());
+            // This request uses the same connection, so a body after HEAD would corrupt its response.
+            HttpResponse<InputStream> get = client.send(request(path).build(), BodyHandlers.ofInputStream());
+            get.body().close();
+
+            assertThat(head.statusCode()).as(path).isEqualTo(get.statusCode());
+            assertThat(lasting(head)).as(path).isEqualTo(lasting(get));
+        }
+        assertThat(post("/accounts/a", "{}").headers().firstValue("Allow")).hasValue("GET, HEAD, PUT");
+    }
+
+    private static HttpHeaders lasting(HttpResponse<?> response) {
+        return HttpHeaders.of(
+                response.headers().map(), (name, value) -> !name.matches("(?i)date|content-length|transfer-encoding"));
     }
 
     @Test

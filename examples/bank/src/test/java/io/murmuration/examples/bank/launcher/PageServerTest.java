@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -149,6 +150,21 @@ class PageServerTest {
         assertThat(forwarded).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', 200", "page/bank.js, 200", "nodes, 200", "total, 200", "accounts/a, 200", "nodes/n1/kill, 404"})
+    void answersHeadLikeGet(String path, int status) throws Exception {
+        HttpResponse<String> head = send("HEAD", path);
+        HttpResponse<String> get = send("GET", path);
+
+        assertThat(List.of(head.statusCode(), get.statusCode())).containsOnly(status);
+        assertThat(withoutDate(head)).isEqualTo(withoutDate(get));
+        assertThat(NodeState.of(fleet.dir())).singleElement().matches(NodeState::isHealthy);
+    }
+
+    private static HttpHeaders withoutDate(HttpResponse<?> response) {
+        return HttpHeaders.of(response.headers().map(), (name, value) -> !name.equalsIgnoreCase("date"));
+    }
+
     @Test
     void aPortThatIsTakenIsAClearError() {
         assertThatThrownBy(() -> PageServer.start(fleet, page.url().getPort(), List.of(), line -> {}))
@@ -160,7 +176,9 @@ class PageServerTest {
         HttpRequest.Builder request = HttpRequest.newBuilder(page.url().resolve(path))
                 .method(
                         method,
-                        method.equals("GET") ? BodyPublishers.noBody() : BodyPublishers.ofString("{\"amount\":1}"));
+                        method.matches("GET|HEAD")
+                                ? BodyPublishers.noBody()
+                                : BodyPublishers.ofString("{\"amount\":1}"));
         return client.send((headers.length == 0 ? request : request.headers(headers)).build(), BodyHandlers.ofString());
     }
 }
