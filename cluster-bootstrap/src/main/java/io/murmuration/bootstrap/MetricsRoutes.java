@@ -2,8 +2,10 @@ package io.murmuration.bootstrap;
 
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
 import static org.apache.pekko.http.javadsl.server.Directives.encodeResponse;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
+import static org.apache.pekko.http.javadsl.server.Directives.head;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -63,7 +65,7 @@ public final class MetricsRoutes implements ManagementRouteProvider {
     @Override
     public Route routes(ManagementRouteProviderSettings settings) {
         Supplier<Route> response = response();
-        return path("metrics", () -> get(response));
+        return path("metrics", () -> concat(get(response), head(response)));
     }
 
     private Supplier<Route> response() {

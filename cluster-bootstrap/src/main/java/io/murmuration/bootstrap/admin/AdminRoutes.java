@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BinaryOperator;
@@ -30,15 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the admin API and the console below {@code /murmuration} on the management port. A GET changes nothing, and
- * every other method of the API needs admin credentials. Thread-safe.
+ * Serves the admin API and the console below {@code /murmuration} on the management port. GET and HEAD change nothing,
+ * and every other method of the API needs admin credentials. Thread-safe.
  *
  * @since 0.2.0
  */
 public final class AdminRoutes implements ManagementRouteProvider {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);
-    private static final Set<String> ROOTS =
-            Set.of("groups", "services", "explain", "drain", "undrain", "operations", "backups", "console", "nodes");
     private static final AttributeKey<String> CALLER = AttributeKey.create("murmuration-caller", String.class);
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
     private static final Duration DOWNLOAD_STALL_TIMEOUT = Duration.ofSeconds(30);
@@ -80,17 +77,19 @@ public final class AdminRoutes implements ManagementRouteProvider {
     public Route routes(ManagementRouteProviderSettings settings) {
         AdminAccess access = AdminAccess.of(system.settings().config());
         views.announce(settings.selfBaseUri());
-        return Routing.below(
-                (request, path) -> ROOTS.contains(path.get(0)) ? route(access, request, path) : Directives.reject());
+        return Routing.below((request, path) -> route(access, request, path));
     }
 
     private Route route(AdminAccess access, HttpRequest request, List<String> path) {
+        if (path.isEmpty()) {
+            return Directives.complete(Routing.unknown(request).response());
+        }
         if (path.get(0).equals("console")) {
             return Directives.encodeResponse(() ->
                     Routing.respond(() -> files.serve(request, path.subList(1, path.size()))));
         }
         // The result of an operation may name a backup.
-        boolean open = request.method().equals(HttpMethods.GET) && !path.get(0).equals("operations");
+        boolean open = Routing.isRead(request) && !path.get(0).equals("operations");
         return open
                 ? Directives.encodeResponse(() -> Routing.respond(() -> serve(request, path)))
                 : access.identifyAdmin(who -> Routing.respond(() -> serve(request.addAttribute(CALLER, who), path)));
@@ -133,10 +132,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
             case "undrain" -> post(request, body -> undrain(request, body));
             default -> {
                 if (!path.get(0).equals("groups") || !GroupActions.ALL.contains(action)) {
-                    throw new ApiException(
-                            404,
-                            "unknown_route",
-                            "This node has no route " + request.getUri().getPathString() + ".");
+                    throw Routing.unknown(request);
                 }
                 yield start(
                         request,

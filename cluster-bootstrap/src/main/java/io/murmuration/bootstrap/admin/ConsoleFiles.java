@@ -22,7 +22,6 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.Allow;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** Serves the console's page, scripts and styles from the class path. Thread-safe. */
@@ -61,12 +60,10 @@ final class ConsoleFiles {
 
     /** {@code path} has the decoded segments after {@code console}. */
     CompletionStage<HttpResponse> serve(HttpRequest request, List<String> path) {
-        if (!request.method().equals(HttpMethods.GET) && !request.method().equals(HttpMethods.HEAD)) {
-            return CompletableFuture.completedStage(
-                    new ApiException(405, "bad_request", "This route takes only GET and HEAD.")
-                            .response()
-                            .addHeader(Allow.create(HttpMethods.GET, HttpMethods.HEAD)));
-        }
+        return Routing.only(HttpMethods.GET, request, () -> read(request, path));
+    }
+
+    private CompletionStage<HttpResponse> read(HttpRequest request, List<String> path) {
         if (path.isEmpty() && !request.getUri().getPathString().endsWith("/")) {
             // The page's URLs need the slash. The location is relative too, because a proxy may have added a prefix.
             String query =

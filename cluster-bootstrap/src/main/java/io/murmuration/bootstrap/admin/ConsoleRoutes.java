@@ -58,7 +58,7 @@ public final class ConsoleRoutes {
         List<String> view = List.of("groups", group, "view");
         List<String> all = List.of("groups", group, "views");
         return Routing.below((request, path) -> {
-            if (path.get(0).equals("console")) {
+            if (!path.isEmpty() && path.get(0).equals("console")) {
                 return Routing.respond(() -> files.serve(request, path.subList(1, path.size())));
             } else if (path.equals(view)) {
                 return Routing.respond(() -> Routing.get(request, () -> views.view(group)));
