@@ -100,7 +100,22 @@ public final class Murmuration implements Extension {
      */
     public <S> Replica<S> start(Group<S> group) {
         group.requireHandlers();
-        return node.start(group, false, replicas);
+        return node.start(group, false, null, replicas);
+    }
+
+    /**
+     * Starts a replica like {@link #start(Group)}. If it halts, diverges or finds its data corrupt, its commands and
+     * queries go to the members that serve, instead of failing.
+     *
+     * @param group the group's definition
+     * @param contacts as for {@link #join(Group, Supplier)}
+     * @param <S> the type of the state
+     * @return the replica
+     * @since 0.3.0
+     */
+    public <S> Replica<S> start(Group<S> group, Supplier<Collection<String>> contacts) {
+        group.requireHandlers();
+        return node.start(group, false, Objects.requireNonNull(contacts, "contacts"), replicas);
     }
 
     /**
@@ -119,7 +134,7 @@ public final class Murmuration implements Extension {
      */
     public <S> Replica<S> create(Group<S> group) {
         group.requireHandlers();
-        return node.start(group, true, replicas);
+        return node.start(group, true, null, replicas);
     }
 
     /**

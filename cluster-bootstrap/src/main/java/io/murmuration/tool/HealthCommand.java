@@ -37,8 +37,13 @@ abstract class HealthCommand extends RemoteCommand {
             List<CommandException> failures = new ArrayList<>();
             List<ObjectNode> reports =
                     nodes.stream().map(node -> reportOrError(node, failures)).toList();
-            boolean healthy =
-                    reports.stream().allMatch(report -> report.path("healthy").asBoolean());
+            List<String> conflicts = GroupIds.conflicts(groups(reports));
+            boolean healthy = conflicts.isEmpty()
+                    && reports.stream()
+                            .allMatch(report -> report.path("healthy").asBoolean());
+            List<String> problems = Stream.concat(
+                            conflicts.stream(), reports.stream().flatMap(this::allProblems))
+                    .toList();
             // A node that has just started may have named the members before it knew them all.
             if (healthy && connection.discovers() && awaitNodes().size() > nodes.size()) {
                 continue;
@@ -47,10 +52,13 @@ abstract class HealthCommand extends RemoteCommand {
                 if (failures.size() == nodes.size()) {
                     throw combined(failures);
                 }
-                return finish(reports, healthy);
+                print(groups(reports));
+                problems.forEach(problem -> output.line("%s", problem));
+                document(reports, conflicts, healthy);
+                // Scripts gate a rolling restart on --wait, which a failing effect must not stop.
+                return healthy && (wait || problems.isEmpty()) ? ExitCodes.FINE : ExitCodes.PROBLEM;
             }
-            progress("Waiting: "
-                    + reports.stream().flatMap(this::allProblems).findFirst().orElse("a node is not healthy."));
+            progress("Waiting: " + problems.stream().findFirst().orElse("a node is not healthy."));
             pause(RETRY);
         }
     }
@@ -83,18 +91,18 @@ abstract class HealthCommand extends RemoteCommand {
         }
     }
 
-    private int finish(List<ObjectNode> reports, boolean healthy) {
-        print(reports.stream()
+    private static List<JsonNode> groups(List<ObjectNode> reports) {
+        return reports.stream()
                 .flatMap(report -> report.path("groups").valueStream())
                 .sorted(Comparator.comparing(group -> group.path("group").asText()))
-                .toList());
-        List<String> problems = reports.stream().flatMap(this::allProblems).toList();
-        problems.forEach(problem -> output.line("%s", problem));
+                .toList();
+    }
+
+    private void document(List<ObjectNode> reports, List<String> conflicts, boolean healthy) {
         ObjectNode json = Output.object().put("healthy", healthy);
+        conflicts.forEach(json.putArray("conflicts")::add);
         json.putArray("nodes").addAll(reports);
         output.document(json);
-        // Scripts gate a rolling restart on --wait, which a failing effect must not stop.
-        return healthy && (wait || problems.isEmpty()) ? ExitCodes.FINE : ExitCodes.PROBLEM;
     }
 
     private Stream<String> allProblems(ObjectNode report) {

@@ -40,6 +40,7 @@ import picocli.CommandLine.Spec;
             DrainCommand.class,
             VerifyCommand.class,
             ReseedCommand.class,
+            DismissCommand.class,
             EraseCommand.class,
             DeleteGroupCommand.class,
             BackupCommand.class,

@@ -25,7 +25,7 @@ final class LostMajorityTest {
             Files.move(root.resolve("n1"), root.resolve("lost"));
             nodes.start("n1").start(counter("sums"));
             await().atMost(AdminNodes.LONG)
-                    .until(() -> nodes.run("n2", "explain").out().contains("NO_LEADER"));
+                    .until(() -> nodes.run("n2", "explain").out().contains("n1 answers with an empty disk"));
 
             CommandRun replace = nodes.run("n1,n2", "members replace n1 --timeout 1s");
 

@@ -98,6 +98,13 @@ public interface GroupMessage {
     record OtherGroup(String node) implements GroupMessage {}
 
     /**
+     * An operator no longer wants to be told that a node belongs to another group.
+     *
+     * @param node that node
+     */
+    record Dismiss(String node) implements GroupMessage {}
+
+    /**
      * The replica must halt.
      *
      * @param halt the reason

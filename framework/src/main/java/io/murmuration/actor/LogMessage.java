@@ -3,10 +3,11 @@ package io.murmuration.actor;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.HandOverStep;
-import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.PeerNotices;
 import java.util.List;
 import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -127,11 +128,19 @@ public sealed interface LogMessage
     record Described(Peer from, FoundingRpc.Leads message) implements Local {}
 
     /**
-     * The status notices about nodes that belong to another group of the same name.
+     * What the status is to say about other nodes.
      *
      * @param notices all current notices
      */
-    record OtherGroups(List<Notice> notices) implements Local {}
+    record Notices(PeerNotices notices) implements Local {}
+
+    /**
+     * The replica must halt unless its log reaches an index.
+     *
+     * @param index that index
+     * @param halt the reason
+     */
+    record HaltBelow(long index, Halt halt) implements Local {}
 
     /** The replica is about to stop: write the commit index. Answered with {@link GroupMessage.CommitNoted}. */
     record NoteCommit() implements Local {}

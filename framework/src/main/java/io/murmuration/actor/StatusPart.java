@@ -4,7 +4,7 @@ import io.murmuration.core.apply.ManagedView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.Notice;
+import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.List;
 import java.util.Map;
@@ -37,15 +37,15 @@ public sealed interface StatusPart {
      * Log's part.
      *
      * @param view the core's view
-     * @param otherGroups the nodes that belong to another group of the same name
+     * @param notices what is known of other nodes
      * @param termStarts the first retained entry of each of the newest terms, oldest first
      */
-    record OfLog(LogView view, List<Notice> otherGroups, List<EntryId> termStarts) implements StatusPart {
+    record OfLog(LogView view, PeerNotices notices, List<EntryId> termStarts) implements StatusPart {
         /** The maximum size of {@link #termStarts}. */
         public static final int TERMS_MAX = 64;
 
-        public OfLog(LogView view, List<Notice> otherGroups) {
-            this(view, otherGroups, List.of());
+        public OfLog(LogView view, PeerNotices notices) {
+            this(view, notices, List.of());
         }
     }
 

@@ -11,6 +11,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Remedy;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.time.Duration;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param log the Log actor's reply
  * @param machine the Machine actor's reply
  * @param snapshots the Snapshots actor's reply
- * @param otherGroups the nodes that belong to another group of this name
+ * @param notices what is known of other nodes
  * @param contacts whom the Election actor hears
  * @param termStarts the first retained entry of each of the log's newest terms, oldest first
  */
@@ -50,7 +51,7 @@ public record StatusReplies(
         @Nullable LogView log,
         StatusPart.@Nullable OfMachine machine,
         @Nullable SnapshotsView snapshots,
-        List<Notice> otherGroups,
+        PeerNotices notices,
         StatusPart.Contacts contacts,
         List<EntryId> termStarts) {
 
@@ -87,7 +88,7 @@ public record StatusReplies(
             @Nullable LogView log,
             StatusPart.@Nullable OfMachine machine,
             @Nullable SnapshotsView snapshots,
-            List<Notice> otherGroups) {
+            PeerNotices notices) {
         this(
                 group,
                 groupId,
@@ -100,7 +101,7 @@ public record StatusReplies(
                 log,
                 machine,
                 snapshots,
-                otherGroups,
+                notices,
                 StatusPart.Contacts.NONE,
                 List.of());
     }
@@ -121,7 +122,7 @@ public record StatusReplies(
                 null,
                 null,
                 null,
-                List.of());
+                PeerNotices.NONE);
     }
 
     /** A running replica whose actors have not replied yet. */
@@ -140,7 +141,7 @@ public record StatusReplies(
                 null,
                 null,
                 null,
-                List.of());
+                PeerNotices.NONE);
     }
 
     public StatusReplies with(StatusPart part) {
@@ -156,7 +157,7 @@ public record StatusReplies(
                 part instanceof StatusPart.OfLog reply ? reply.view() : log,
                 part instanceof StatusPart.OfMachine reply ? reply : machine,
                 part instanceof StatusPart.OfSnapshots reply ? reply.view() : snapshots,
-                part instanceof StatusPart.OfLog reply ? reply.otherGroups() : otherGroups,
+                part instanceof StatusPart.OfLog reply ? reply.notices() : notices,
                 part instanceof StatusPart.OfElection reply ? reply.contacts() : contacts,
                 part instanceof StatusPart.OfLog reply ? reply.termStarts() : termStarts);
     }
@@ -175,7 +176,7 @@ public record StatusReplies(
                 log,
                 machine,
                 snapshots,
-                otherGroups,
+                notices,
                 contacts,
                 termStarts);
     }
@@ -247,18 +248,21 @@ public record StatusReplies(
     }
 
     /**
-     * Returns why there is no leader, or null. A voter that belongs to another group takes precedence: Election sees it
-     * as unresponsive and would blame the network.
+     * Returns why there is no leader, or null. Voters with a new disk or another group take precedence: Election sees
+     * them as unresponsive and would blame the network.
      */
     public @Nullable String whyNoLeader(View view) {
         String why = view.whyNoLeader();
         List<String> voters = log == null ? List.of() : log.members().votingNodes();
         return why == null
                 ? null
-                : otherGroups.stream()
-                        .filter(notice -> voters.contains(notice.node()))
+                : Stream.concat(
+                                Stream.ofNullable(notices.lostMajority()),
+                                notices.otherGroups().stream()
+                                        .filter(notice -> voters.contains(notice.node()))
+                                        .map(Notice::sentence))
                         .findFirst()
-                        .map(notice -> "No leader is known. " + notice.sentence())
+                        .map(sentence -> "No leader is known. " + sentence)
                         .orElse(why);
     }
 

@@ -24,7 +24,7 @@ public interface GroupHost {
     }
 
     /** Starts a replica that follows {@code murmuration.members} and {@code murmuration.found}. */
-    Replica<?> start(Group<?> group);
+    Replica<?> start(Group<?> group, Supplier<Collection<String>> contacts);
 
     /** Starts a replica that bootstraps the group with these members if it does not exist. */
     Replica<?> create(Group<?> group, List<String> initialMembers, Supplier<Collection<String>> contacts);

@@ -27,8 +27,8 @@ final class NodeGroupHost implements GroupHost {
     }
 
     @Override
-    public Replica<?> start(Group<?> group) {
-        return node.start(group);
+    public Replica<?> start(Group<?> group, Supplier<Collection<String>> contacts) {
+        return node.start(group, contacts);
     }
 
     @Override

@@ -2,11 +2,15 @@ package io.murmuration.bootstrap.admin;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.DeclinedException;
+import io.murmuration.Explanation;
+import io.murmuration.Finding;
 import io.murmuration.MembersView;
 import io.murmuration.Murmuration;
 import io.murmuration.PendingWork;
 import io.murmuration.Replica;
 import io.murmuration.Status;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.bootstrap.health.HealthRules;
 import java.time.Duration;
 import java.util.Collections;
@@ -19,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Carries out one admin request on one replica. */
 final class GroupActions {
@@ -34,6 +39,7 @@ final class GroupActions {
             "backup",
             "backup/stored",
             "reseed",
+            "dismiss",
             "erase",
             "delete",
             "timers/retry",
@@ -78,6 +84,7 @@ final class GroupActions {
             case "members/set" -> change(body.allowing("nodes").names("nodes"), replica.members()::set);
             case "members/replace" -> change(body.allowing("node").name("node"), replica.members()::replace);
             case "transfer" -> work(transfer(body.allowing("to").optionalName("to")), "Transferring leadership.");
+            case "dismiss" -> work(dismiss(body.allowing("node").name("node")), "Dismissing the finding.");
             case "erase" -> work(erase(body.allowing("force").flag("force")), "Erasing the replica.");
             case "backup/stored" -> {
                 Backups.stored(replica, body.allowing("taken").name("taken"));
@@ -147,8 +154,7 @@ final class GroupActions {
     private static ApiException noLeader(Status status) {
         return ApiException.noLeader("Nothing was done, because " + status.node() + " knows no leader of group "
                 + status.group() + ". " + Objects.requireNonNullElse(status.why(), "")
-                + " If a majority of the voters has lost its disks for good, run \"murmuration recover\" on a"
-                + " survivor.");
+                + " Run \"murmuration explain\" with the URLs of all members.");
     }
 
     private <T> Operations.Work change(T nodes, BiFunction<T, Duration, CompletionStage<MembersView>> request) {
@@ -256,6 +262,26 @@ final class GroupActions {
             throw ApiException.declined(
                     "A replica in the role " + status.role() + " cannot be reseeded. " + status.why());
         }
+    }
+
+    private CompletionStage<ObjectNode> dismiss(String other) {
+        Predicate<Explanation> reports = explanation -> explanation.findings().stream()
+                .anyMatch(finding -> finding.kind() == Finding.Kind.OTHER_GROUP && other.equals(finding.about()));
+        return replica.explain()
+                .thenCompose(before -> {
+                    if (other.equals(node.name()) || !reports.test(before)) {
+                        throw ApiException.declined(node.name() + " has no finding that another node named " + other
+                                + " belongs to another group " + replica.group() + ". Nothing was changed.");
+                    }
+                    ((GatewayReplica<?>) replica).tellGroup(new GroupMessage.Dismiss(other));
+                    return deadline.poll(replica::explain, reports.negate());
+                })
+                .thenApply(after -> {
+                    if (reports.test(after)) {
+                        throw ApiException.outcomeUnknown("The finding is still reported.");
+                    }
+                    return result();
+                });
     }
 
     private CompletionStage<ObjectNode> erase(boolean force) {

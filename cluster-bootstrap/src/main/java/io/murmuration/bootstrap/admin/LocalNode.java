@@ -104,12 +104,11 @@ final class LocalNode {
     }
 
     CompletionStage<ObjectNode> explain(HealthRules rules, Replica<?> replica) {
-        if (rules.serviceOf(replica.group()).isEmpty()) {
-            return replica.explain().thenApply(Documents::explanation);
-        }
         // A view has the status and the findings of the same moment.
         return ((GatewayReplica<?>) replica).view().thenApply(view -> {
-            ObjectNode json = Documents.explanation(rules.withoutMoves(view.explanation(), view.status()));
+            ObjectNode json = Documents.explanation(rules.withoutMoves(view.explanation(), view.status()))
+                    .put("groupId", view.status().groupId())
+                    .put("role", view.status().role());
             boolean excused = rules.isPlacementWithoutQuorum(view.status()) || rules.isLeftOver(view.status());
             return excused ? json.put("healthy", true) : json;
         });

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,11 @@ public final class GroupDriver implements Founding.Port {
 
         /** The nodes that the application expects to be members, or null if the initial members are configured. */
         default @Nullable Collection<String> suggested() {
+            return null;
+        }
+
+        /** Supplies the nodes to which a halted replica passes its requests; null if they fail instead. */
+        default @Nullable Supplier<Collection<String>> contacts() {
             return null;
         }
 
@@ -162,6 +168,8 @@ public final class GroupDriver implements Founding.Port {
             toMonitor(monitor -> monitor.leaderKnown(m.known(), host.nanos()));
         } else if (message instanceof GroupMessage.OtherGroup m) {
             toMonitor(monitor -> monitor.heardOtherGroup(m.node(), host.nanos()));
+        } else if (message instanceof GroupMessage.Dismiss m) {
+            toMonitor(monitor -> monitor.dismiss(m.node()));
         } else {
             throw new IllegalArgumentException("The group actor cannot handle " + message + ".");
         }
@@ -348,7 +356,7 @@ public final class GroupDriver implements Founding.Port {
 
     @Override
     public void send(String node, FoundingRpc rpc) {
-        if (peers != null && peers.forwards()) {
+        if (peers != null && (peers.forwards() || peers.isReplaced())) {
             peers.send(node, rpc);
         } else {
             host.send(Endpoint.GROUP, node, new Wire(journal.group(), core.self(), rpc));

@@ -12,7 +12,7 @@ import io.murmuration.core.log.Port;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.LogRpc;
-import io.murmuration.core.model.Notice;
+import io.murmuration.core.model.PeerNotices;
 import java.util.List;
 
 /** Passes messages to a {@link ReplicatedLog} and performs its effects in order. Not thread-safe. */
@@ -24,7 +24,7 @@ public final class LogDriver {
     private final WakeTimer timer;
     private final MemoryBudget budget;
     private final MemoryBudget.Part memory;
-    private List<Notice> otherGroups = List.of();
+    private PeerNotices notices = PeerNotices.NONE;
 
     /** Takes a part of the node's memory budget until {@link #stop}. */
     public LogDriver(ReplicaId replica, ReplicatedLog core, MemoryBudget budget, ReplicaHost host) {
@@ -47,8 +47,8 @@ public final class LogDriver {
         timer.ensure(core.wakeAt());
     }
 
-    public StatusPart status() {
-        return new StatusPart.OfLog(core.view(host.nanos()), otherGroups, core.termStarts(StatusPart.OfLog.TERMS_MAX));
+    public StatusPart.OfLog status() {
+        return new StatusPart.OfLog(core.view(host.nanos()), notices, core.termStarts(StatusPart.OfLog.TERMS_MAX));
     }
 
     public void stop() {
@@ -138,8 +138,12 @@ public final class LogDriver {
             return core.members().deletedAt(m.index());
         } else if (message instanceof LogMessage.Strays m) {
             core.members().strays(m.node(), m.group());
-        } else if (message instanceof LogMessage.OtherGroups m) {
-            otherGroups = m.notices();
+        } else if (message instanceof LogMessage.Notices m) {
+            notices = m.notices();
+        } else if (message instanceof LogMessage.HaltBelow m) {
+            if (core.last().index() < m.index()) {
+                host.toGroup(new GroupMessage.MustHalt(m.halt()));
+            }
         } else if (message instanceof LogMessage.NoteCommit) {
             perform(core.noteCommit(now));
             host.toGroup(new GroupMessage.CommitNoted());

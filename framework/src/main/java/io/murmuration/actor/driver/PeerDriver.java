@@ -11,15 +11,15 @@ import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.NodeRpc;
-import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Remedy;
 import io.murmuration.core.model.StartingPoint;
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
+import java.util.Collection;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Drives the {@link PeerMonitor} of a running replica, or else its {@link HaltedReplica}. Not thread-safe. */
@@ -49,12 +49,13 @@ final class PeerDriver implements PeerPort {
     }
 
     /**
-     * The replica does not run, and every request fails with the reason. A group that the application places continues
-     * on other nodes, and a node has only one gateway for it, so that one serves as a client instead.
+     * The replica does not run, and every request fails with the reason. Given contacts, the node's only gateway for
+     * the group serves as a client instead.
      */
     void stayHalted(HaltedReplica core) {
         halted = core;
-        if (host.suggested() == null) {
+        Supplier<Collection<String>> contacts = host.contacts();
+        if (contacts == null) {
             host.toGateway(new GatewayMessage.Close(Remedy.named(core.sentence(), replica.group()), false));
         } else {
             host.toGateway(new GatewayMessage.MembersAre(Members.NONE, false));
@@ -62,7 +63,7 @@ final class PeerDriver implements PeerPort {
                     replica.group(),
                     replica.self().node(),
                     Duration.ofNanos(settings.electionTimeoutNanos()),
-                    () -> Objects.requireNonNull(host.suggested()),
+                    contacts,
                     host);
         }
         tick();
@@ -77,6 +78,11 @@ final class PeerDriver implements PeerPort {
     /** Whether the replica has halted, and its gateway sends all requests to other nodes. */
     boolean forwards() {
         return lookup != null;
+    }
+
+    /** Whether the replica has halted in favour of another group. */
+    boolean isReplaced() {
+        return halted != null && !(halted.halt() instanceof Halt.Fork);
     }
 
     /** Whether the sender may be told about this group. A client must find the members that serve. */
@@ -159,9 +165,16 @@ final class PeerDriver implements PeerPort {
     }
 
     @Override
-    public void otherGroups(List<Notice> current) {
-        current.forEach(notice -> host.logOnce(Remedy.named(notice.sentence(), replica.group()), true));
-        host.toLog(new LogMessage.OtherGroups(current));
+    public void report(PeerNotices current) {
+        current.otherGroups().forEach(notice -> host.logOnce(Remedy.named(notice.sentence(), replica.group()), true));
+        host.toLog(new LogMessage.Notices(current));
+    }
+
+    @Override
+    public void haltBelow(long index, Halt.Duplicate halt) {
+        if (!settings.keptHistories().contains(HaltedReplica.token(replica.self(), replica.id(), halt.original()))) {
+            host.toLog(new LogMessage.HaltBelow(index, halt));
+        }
     }
 
     @Override

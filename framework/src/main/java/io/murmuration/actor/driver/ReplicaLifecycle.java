@@ -214,7 +214,7 @@ public final class ReplicaLifecycle {
             closeGateway(refusal);
             stop(refusal);
         } else {
-            mode = new StartMode(mode.create(), false, mode.contacts());
+            mode = mode.loaded();
             Founding core = actors().founding(settings, mode.mayFound(settings, journal), journal.incarnation());
             GroupDriver driver = new GroupDriver(settings.driver(), core, journal, actors());
             run().members = journal.members();
@@ -272,6 +272,7 @@ public final class ReplicaLifecycle {
                 || message instanceof GroupMessage.Identify
                 || message instanceof GroupMessage.Invite
                 || message instanceof GroupMessage.OtherGroup
+                || message instanceof GroupMessage.Dismiss
                 || message instanceof GroupMessage.Supersede
                 || message instanceof GroupMessage.MembersAre
                 || message instanceof GroupMessage.LevelIs
@@ -349,8 +350,8 @@ public final class ReplicaLifecycle {
     }
 
     /**
-     * A group that the application places continues on other nodes, and a node has only one gateway for it, so that one
-     * serves as a client while the replica stays down.
+     * The group continues on other nodes, and a node has only one gateway for it. Given contacts, that one serves as a
+     * client while the replica stays down.
      */
     private void stayDown() {
         phase = Phase.DOWN;
@@ -541,8 +542,17 @@ public final class ReplicaLifecycle {
 
     /** See {@link GroupDriver.Host#suggested}. */
     public @Nullable Collection<String> suggested() {
-        Supplier<Collection<String>> contacts = mode.contacts();
-        return contacts == null ? null : contacts.get();
+        return mode.placed() ? Objects.requireNonNull(mode.contacts()).get() : null;
+    }
+
+    /** See {@link GroupDriver.Host#contacts}. */
+    public @Nullable Supplier<Collection<String>> contacts() {
+        return mode.contacts();
+    }
+
+    /** Whether the replica stays down until it is reseeded. */
+    public boolean diverged() {
+        return phase == Phase.DOWN && run().diverged;
     }
 
     private Run run() {

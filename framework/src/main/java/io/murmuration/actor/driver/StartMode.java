@@ -12,14 +12,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param create whether the application has asked to create the group, also under the name of a deleted one
  * @param first whether this process was started to bootstrap, and has not started the group before
- * @param contacts supplies the nodes that the application expects to be members; null unless it places the group
+ * @param placed whether the application chooses the initial members, instead of {@code murmuration.members}
+ * @param contacts supplies the nodes that the application expects to be members, or null. With them, a replica that
+ *     halts or stays down passes its requests on
  */
 public record StartMode(
-        boolean create, boolean first, @Nullable Supplier<Collection<String>> contacts) {
+        boolean create,
+        boolean first,
+        boolean placed,
+        @Nullable Supplier<Collection<String>> contacts) {
+
+    /** The mode of later runs in this process. */
+    StartMode loaded() {
+        return new StartMode(create, false, placed, contacts);
+    }
 
     /** The mode once the replica has joined a live group. */
     StartMode joined() {
-        return new StartMode(false, false, contacts);
+        return new StartMode(false, false, placed, contacts);
     }
 
     /** A node whose replica was removed knows that the group exists, whatever its settings say. */

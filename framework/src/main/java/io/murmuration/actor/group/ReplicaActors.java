@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -254,6 +255,11 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
     @Override
     public @Nullable Collection<String> suggested() {
         return lifecycle.suggested();
+    }
+
+    @Override
+    public @Nullable Supplier<Collection<String>> contacts() {
+        return lifecycle.contacts();
     }
 
     @Override

@@ -119,16 +119,22 @@ public final class NodeRuntime {
      * @param group the group
      * @param create whether to create the group if it does not exist, regardless of the settings and of an earlier
      *     deletion
+     * @param contacts supplies the nodes that get the requests if the replica halts or stays down, or null
      * @param running the map to which the replica is added, and from which it is removed when its group is deleted
      * @param <S> the type of the state
      * @return the replica
      * @throws IllegalArgumentException if the settings are invalid or the state machine's types cannot be encoded
      * @throws IllegalStateException if the group was already started on this node, or the node is shutting down
      */
-    public <S> Replica<S> start(Group<S> group, boolean create, Map<String, Replica<?>> running) {
+    public <S> Replica<S> start(
+            Group<S> group,
+            boolean create,
+            @Nullable Supplier<Collection<String>> contacts,
+            Map<String, Replica<?>> running) {
         GroupSettings settings = GroupSettings.from(system.settings().config());
         Codec codec = checked(group);
-        StartMode mode = new StartMode(create, settings.foundsOnce() && startedOnce.add(group.name()), null);
+        boolean first = settings.foundsOnce() && startedOnce.add(group.name());
+        StartMode mode = new StartMode(create, first, false, contacts == null ? null : guarded(group.name(), contacts));
         return start(group, settings, codec, mode, running);
     }
 
@@ -152,7 +158,7 @@ public final class NodeRuntime {
             throw new IllegalArgumentException("This node, " + settings.node() + ", is not among the initial members "
                     + initialMembers + " of group " + group.name() + ". Call join instead, and add the node.");
         }
-        StartMode mode = new StartMode(initialMembers != null, false, guarded(group.name(), contacts));
+        StartMode mode = new StartMode(initialMembers != null, false, true, guarded(group.name(), contacts));
         return start(group, settings, checked(group), mode, running);
     }
 

@@ -20,6 +20,7 @@ import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.Remedy;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.ArrayList;
@@ -87,7 +88,7 @@ public final class Explainer {
                 checkFollower(election, log, election.leader());
             }
         }
-        report(Kind.OTHER_GROUP, replies.otherGroups());
+        report(Kind.OTHER_GROUP, replies.notices().otherGroups());
         machine();
         managed();
         SnapshotsView snapshots = replies.snapshots();
@@ -100,10 +101,11 @@ public final class Explainer {
         gateway();
     }
 
+    /** Silence is no evidence of a lost majority: this node may be the one that is cut off. */
     private static String withRemedy(String whyNoLeader) {
         return whyNoLeader.contains("; a majority of ")
-                ? whyNoLeader + " Start or reconnect those nodes. If their disks are lost for good, run \"murmuration"
-                        + " recover\" on a survivor."
+                ? whyNoLeader + " Start or reconnect those nodes. If they are running, run explain on them: they may be"
+                        + " serving without this node."
                 : whyNoLeader;
     }
 
@@ -342,11 +344,15 @@ public final class Explainer {
                     new CommitExplainer(replies.node(), leading.waits(), election.health(), log, explainers).sentence();
             group(Kind.NOT_COMMITTED, sentence);
         }
+        boolean intactQuorum = Quorum.reached(
+                log.members(),
+                peer -> leading.followers().stream()
+                        .noneMatch(each -> each.peer().equals(peer) && each.feeding() == FollowerView.Feeding.DAMAGED));
         for (FollowerExplainer one : explainers) {
-            String sentence = one.sentence();
+            String sentence = one.sentence(intactQuorum);
             String node = one.follower().peer().node();
             if (sentence != null
-                    && replies.otherGroups().stream()
+                    && replies.notices().otherGroups().stream()
                             .noneMatch(notice -> notice.node().equals(node))) {
                 findings.add(new Finding(Kind.MEMBER_BEHIND, node, sentence));
             }

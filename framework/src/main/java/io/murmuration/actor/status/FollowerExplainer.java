@@ -121,17 +121,24 @@ record FollowerExplainer(
                         Locale.ROOT, "%s has the log up to index %,d of %,d and is catching up", name, match, end);
     }
 
-    /** Returns the problem and its remedy, or null if there is no problem. */
+    /**
+     * Returns the problem and its remedy, or null if there is no problem.
+     *
+     * @param intactQuorum whether the voters that have lost no entries are a quorum
+     */
     @Nullable
-    String sentence() {
+    String sentence(boolean intactQuorum) {
         String reason = reason();
-        return reason == null ? null : reason + remedy();
+        return reason == null ? null : reason + remedy(intactQuorum);
     }
 
-    private String remedy() {
+    private String remedy(boolean intactQuorum) {
         if (follower.feeding() == Feeding.DAMAGED) {
             String node = follower.peer().node();
-            return ". To replace that replica, " + Remedy.forceErase(node) + "." + Remedy.thenReplace(node);
+            return intactQuorum
+                    ? ". To replace that replica, " + Remedy.forceErase(node) + "." + Remedy.thenReplace(node)
+                    : ". The other voters are no quorum, so erase nothing, and keep all data directories. It counts"
+                            + " again after the next election; restart this node to cause one.";
         }
         if (silence() >= SILENT_TIMEOUTS * timeout) {
             return ". Check that it is running, has started this group and is reachable from this node.";

@@ -64,8 +64,7 @@ final class BootstrapMessages {
         return "Another group of this name exists: " + other + ", while " + node + " belongs to " + own
                 + (configured
                         ? ". Compare murmuration.members on all nodes."
-                        : ". To give up one of them, " + Remedy.forceErase("each of its members") + "."
-                                + Remedy.thenAdd());
+                        : "." + Remedy.giveUp("each of its members") + Remedy.thenAdd());
     }
 
     static String stranger(Peer known, Peer from) {
@@ -76,10 +75,8 @@ final class BootstrapMessages {
     }
 
     private static String orRun(String node) {
-        return " The command for that is \"murmuration members replace " + node + "\". It needs a leader: if a"
-                + " majority of"
-                + " the voters has lost its disks, stop the nodes and run \"murmuration recover\" on a survivor"
-                + " instead.";
+        return " The command for that is \"murmuration members replace " + node + "\". It needs a leader;"
+                + " without one, run explain on the other members.";
     }
 
     static String notBootstrapped(String node) {
@@ -94,6 +91,36 @@ final class BootstrapMessages {
                 + " bootstrapped again after losing its disk. Neither counts toward the other's quorum.";
     }
 
+    static String otherRecovery(String node, FoundingRpc.Knows other) {
+        return node + " belongs to another recovery of this group (" + other.group() + ", voters "
+                + String.join(", ", other.members().votingNodes())
+                + "). The two have separate histories, and each may have acknowledged commands.";
+    }
+
+    /** What follows a sentence about a node of another group. */
+    static String remedyForOtherGroup(String node, boolean halted) {
+        return halted
+                ? " That replica has halted and keeps its data. Once you no longer need it, " + Remedy.erase(node) + "."
+                        + Remedy.thenAdd()
+                : " That group may be serving: compare both with \"murmuration status\". If it is gone or harmless, run"
+                        + " \"murmuration dismiss " + node + "\".";
+    }
+
+    static String lostMajority(List<String> emptied) {
+        return String.join(", ", emptied) + (emptied.size() == 1 ? " answers" : " answer")
+                + " with an empty disk, and the other voters are no quorum. Put the old disks back if you can, which"
+                + " loses nothing. Otherwise stop the nodes, and run \"murmuration recover\" on one survivor.";
+    }
+
+    static String recoveredTwice(String self, Halt.Duplicate duplicate, String token) {
+        return "This group was recovered twice, and the other recovery continues as " + duplicate.original()
+                + " (voters " + String.join(", ", duplicate.members().votingNodes()) + "). This replica serves"
+                + " nothing and keeps its data, which may include acknowledged commands that the other lacks. Once you"
+                + " no longer need it, " + Remedy.erase(self) + "." + Remedy.thenAdd()
+                + " To keep this history instead, stop the other one's nodes, and restart this one with"
+                + " murmuration.keep-history = " + token + ".";
+    }
+
     static String duplicate(String self, Halt.Duplicate duplicate, String token) {
         return "This group was bootstrapped by mistake: another group of this name (" + duplicate.original()
                 + ", voters " + String.join(", ", duplicate.members().votingNodes()) + ") already has " + self
@@ -106,7 +133,7 @@ final class BootstrapMessages {
 
     static String predecessor(String node, UUID group) {
         return node + " still holds the group " + group + ", from which this one was restored or recovered, and does"
-                + " not count toward the quorum. To use that node, " + Remedy.forceErase(node) + "." + Remedy.thenAdd();
+                + " not count toward the quorum.";
     }
 
     static String superseded(String self, Halt.Superseded halt, String token) {

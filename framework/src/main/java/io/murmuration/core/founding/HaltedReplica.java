@@ -86,15 +86,28 @@ public final class HaltedReplica {
     }
 
     /**
-     * The value for {@code murmuration.keep-history}. It matches only this replica with this log, so a setting that is
-     * shared between nodes or left in place has no other effect.
+     * The value for {@code murmuration.keep-history}. It matches only this replica in this conflict, so a setting that
+     * is shared between nodes or left in place has no other effect.
      *
      * @return the node's name and a checksum
      */
     public String token() {
-        String state = group + " " + self.incarnation() + " " + last;
+        return token(self, group, halt instanceof Halt.Duplicate other && isRecovered() ? other.original() : last);
+    }
+
+    /**
+     * {@return a token of a replica}
+     *
+     * @param scope its last entry, or the id of another recovery. That token stays valid, because the two meet again
+     */
+    public static String token(Peer self, UUID group, Object scope) {
+        String state = group + " " + self.incarnation() + " " + scope;
         UUID hash = UUID.nameUUIDFromBytes(state.getBytes(StandardCharsets.UTF_8));
         return self.node() + "-" + HexFormat.of().toHexDigits((int) hash.getLeastSignificantBits());
+    }
+
+    private boolean isRecovered() {
+        return members.predecessors().superseded();
     }
 
     /** {@return whether the token is offered and accepted: a history is kept only on a voter that has its state} */
@@ -142,7 +155,9 @@ public final class HaltedReplica {
     /** {@return the problem, what is known of the other members, and the remedy} */
     public String sentence() {
         if (halt instanceof Halt.Duplicate duplicate) {
-            return BootstrapMessages.duplicate(self.node(), duplicate, token());
+            return isRecovered()
+                    ? BootstrapMessages.recoveredTwice(self.node(), duplicate, token())
+                    : BootstrapMessages.duplicate(self.node(), duplicate, token());
         }
         if (halt instanceof Halt.Superseded superseded) {
             return BootstrapMessages.superseded(self.node(), superseded, token());

@@ -5,12 +5,14 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.ProbeRotation;
+import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.Recovered;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -20,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects what a running replica cannot learn from its own log: that another group has the same name, that this node
- * was removed or the group deleted while it was down, that another member has found a fork, or that an operator has
- * recovered the group from another member. Not thread-safe.
+ * was removed or the group deleted while it was down, that another member has found a fork, that a majority has lost
+ * its disks, or that an operator has recovered the group from another member. Not thread-safe.
  *
  * <p>It probes with messages that every build can read. Newer ones are sent only at {@link FeatureLevel#LINEAGE}.
  */
@@ -35,7 +37,11 @@ public final class PeerMonitor {
     /** How many times non-members are probed after startup. They would never contact this group on their own. */
     private static final int START_PROBES = 5;
 
+    /** In election timeouts: the pause between two probes of a node that belongs to another group. */
+    private static final int RECHECK_TIMEOUTS = 8;
+
     private static final int HINTS_MAX = 64;
+    private static final int SIBLINGS_MAX = 64;
 
     private final Peer self;
     private final UUID group;
@@ -47,6 +53,12 @@ public final class PeerMonitor {
 
     /** Voters that other nodes have reported, one of which may be the leader. */
     private final Set<String> hints = new TreeSet<>();
+
+    /** The voters whose nodes have answered with an empty disk. */
+    private final Set<Peer> emptied = new HashSet<>();
+
+    /** Other recoveries of one of this group's predecessors. */
+    private final Set<UUID> siblings = new HashSet<>();
 
     private final ProbeRotation rotation;
     /** Null unless the application places the group. */
@@ -61,6 +73,8 @@ public final class PeerMonitor {
     private long pause;
     private long probeAt;
     private long fenceAt;
+    private long recheckAt;
+    private PeerNotices reported = PeerNotices.NONE;
 
     /**
      * Creates a monitor that knows no leader yet.
@@ -85,7 +99,8 @@ public final class PeerMonitor {
         this.others = new OtherGroups(timeoutNanos);
         this.rotation = new ProbeRotation(self.incarnation().hashCode());
         this.startProbeAt = now;
-        this.fenceAt = now + PROBE_TIMEOUTS_MAX * timeoutNanos;
+        this.recheckAt = now;
+        this.fenceAt = isSole() ? now : now + PROBE_TIMEOUTS_MAX * timeoutNanos;
         resetProbes(now);
     }
 
@@ -96,6 +111,8 @@ public final class PeerMonitor {
      */
     public void membersAre(Members current) {
         members = current;
+        emptied.removeIf(peer -> !members.votes(peer));
+        report();
     }
 
     /**
@@ -119,7 +136,11 @@ public final class PeerMonitor {
         if (known != hasLeader) {
             hasLeader = known;
             hints.clear();
+            if (known) {
+                emptied.clear();
+            }
             resetProbes(now);
+            report();
         }
     }
 
@@ -133,6 +154,16 @@ public final class PeerMonitor {
         if (others.mayReply(node, now)) {
             port.send(node, new FoundingRpc.Knows(group, members.bare(), founded));
         }
+    }
+
+    /**
+     * Stops reporting that a node belongs to the group that it last named.
+     *
+     * @param node the node
+     */
+    public void dismiss(String node) {
+        others.dismiss(node);
+        report();
     }
 
     /**
@@ -151,19 +182,37 @@ public final class PeerMonitor {
             }
         } else if (theirs != null && !theirs.equals(group)) {
             fromOtherGroup(from, theirs, rpc, now);
-        } else {
-            if ((theirs != null || rpc instanceof FoundingRpc.Empty) && others.forget(from.node())) {
-                port.otherGroups(others.notices());
-            }
-            if (theirs != null) {
-                fromOwnGroup(from, rpc);
-            }
+        } else if (theirs != null) {
+            others.forget(from.node());
+            emptied.removeIf(peer -> peer.node().equals(from.node()));
+            fromOwnGroup(from, rpc);
+        } else if (!from.incarnation().equals(FoundingRpc.CLIENT) && !(rpc instanceof FoundingRpc.HoldsBackup)) {
+            others.forget(from.node());
+            members.everyone()
+                    .filter(peer -> peer.node().equals(from.node()) && members.votes(peer) && !peer.equals(from))
+                    .forEach(emptied::add);
+        }
+        report();
+    }
+
+    private void report() {
+        boolean lost = !hasLeader && !emptied.isEmpty() && !Quorum.reached(members, peer -> !emptied.contains(peer));
+        PeerNotices current = new PeerNotices(
+                others.notices(),
+                lost
+                        ? BootstrapMessages.lostMajority(
+                                emptied.stream().map(Peer::node).sorted().toList())
+                        : null);
+        if (!current.equals(reported)) {
+            reported = current;
+            port.report(current);
         }
     }
 
     /** {@return whether {@link #tick} must be called, about twice per election timeout} */
     public boolean needsTicks() {
-        return !others.isEmpty() || (probes && (!hasLeader || startProbes > 0 || predecessors.superseded()));
+        return !reported.otherGroups().isEmpty()
+                || (probes && (!hasLeader || startProbes > 0 || predecessors.superseded()));
     }
 
     /**
@@ -188,8 +237,12 @@ public final class PeerMonitor {
      * @param now the monotonic clock
      */
     public void tick(Collection<String> contacts, long now) {
-        if (others.expire(now)) {
-            port.otherGroups(others.notices());
+        others.expire(now);
+        report();
+        if (!reported.otherGroups().isEmpty() && Deadline.due(recheckAt, now)) {
+            // The answer shows whether the node has been erased, added or halted since.
+            recheckAt = now + RECHECK_TIMEOUTS * timeout;
+            reported.otherGroups().forEach(notice -> probe(notice.node()));
         }
         if (probes && startProbes > 0 && Deadline.due(startProbeAt, now)) {
             startProbes--;
@@ -198,7 +251,8 @@ public final class PeerMonitor {
         }
         if (probes && predecessors.superseded() && Deadline.due(fenceAt, now)) {
             // A majority of the old members knows only the survivor, which may have left, and asks no other node.
-            fenceAt = now + PROBE_TIMEOUTS_MAX * timeout;
+            // A second recovery must be found before it grows.
+            fenceAt = now + (isSole() ? PROBE_TIMEOUTS : PROBE_TIMEOUTS_MAX) * timeout;
             rotation.next(contacts).stream()
                     .filter(node -> members.named(node).isEmpty())
                     .forEach(this::probe);
@@ -264,20 +318,56 @@ public final class PeerMonitor {
         }
         if (rpc instanceof FoundingRpc.Supersedes news && news.predecessor().equals(group)) {
             port.halt(new Halt.Superseded(theirs, news.members()));
+        } else if (rpc instanceof FoundingRpc.Supersedes news) {
+            if (predecessors.supersedes(news.predecessor())
+                    && !predecessors.supersedes(theirs)
+                    && siblings.size() < SIBLINGS_MAX) {
+                siblings.add(theirs);
+            }
         } else if (rpc instanceof FoundingRpc.Leads leads && isDuplicateOf(leads.members())) {
             port.halt(new Halt.Duplicate(leads.group(), leads.members()));
+        } else if (rpc instanceof FoundingRpc.Leads leads && siblings.contains(theirs)) {
+            yieldTo(leads);
         } else if (rpc instanceof FoundingRpc.Knows known) {
-            Notice notice = new Notice(
-                    from.node(),
-                    predecessors.groups().contains(theirs)
-                            ? BootstrapMessages.predecessor(from.node(), theirs)
-                            : BootstrapMessages.otherGroup(self.node(), group, from.node(), known));
-            if (others.heard(notice, now)) {
-                port.otherGroups(others.notices());
-            }
+            boolean halted = from.incarnation().equals(FoundingRpc.HALTED);
+            String sentence = whose(from.node(), known) + BootstrapMessages.remedyForOtherGroup(from.node(), halted);
+            others.heard(from.node(), new OtherGroups.Report(theirs, sentence, halted, now));
             heardOtherGroup(from.node(), now);
+            if (predecessors.superseded() && !predecessors.supersedes(theirs)) {
+                // Another recovery of that group recognizes its id. Any other receiver ignores this.
+                port.send(
+                        from.node(),
+                        new FoundingRpc.Supersedes(predecessors.groups().get(0), members.bare()));
+            }
             port.describe(from);
         }
+    }
+
+    private String whose(String node, FoundingRpc.Knows known) {
+        if (predecessors.groups().contains(known.group())) {
+            return BootstrapMessages.predecessor(node, known.group());
+        }
+        return siblings.contains(known.group())
+                ? BootstrapMessages.otherRecovery(node, known)
+                : BootstrapMessages.otherGroup(self.node(), group, node, known);
+    }
+
+    /**
+     * Halts a recovered group that is its own sole member in favour of a live sibling: always if that one has grown,
+     * otherwise if its log is longer. Each side compares its last index with one that the other has already committed,
+     * so they do not both find that they are behind.
+     */
+    private void yieldTo(FoundingRpc.Leads sibling) {
+        if (isSole()) {
+            long theirs = sibling.commit().index();
+            boolean winsTie = sibling.group().compareTo(group) < 0;
+            long below = sibling.members().everyone().count() > 1 ? Long.MAX_VALUE : winsTie ? theirs + 1 : theirs;
+            port.haltBelow(below, new Halt.Duplicate(sibling.group(), sibling.members()));
+        }
+    }
+
+    private boolean isSole() {
+        return members.everyone().toList().equals(List.of(self));
     }
 
     /**

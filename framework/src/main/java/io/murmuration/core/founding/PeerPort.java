@@ -2,9 +2,8 @@ package io.murmuration.core.founding;
 
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
-import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
-import java.util.List;
+import io.murmuration.core.model.PeerNotices;
 
 /** Performs the effects of a {@link PeerMonitor} or a {@link HaltedReplica}. */
 public interface PeerPort {
@@ -40,11 +39,19 @@ public interface PeerPort {
     void described(Peer from, FoundingRpc.Leads message);
 
     /**
-     * Reports the nodes that belong to another group of this name.
+     * Reports what is known of other nodes.
      *
      * @param notices all current ones
      */
-    void otherGroups(List<Notice> notices);
+    void report(PeerNotices notices);
+
+    /**
+     * Halts the replica unless its log reaches an index, or an operator has chosen to keep it.
+     *
+     * @param index that index
+     * @param halt the reason
+     */
+    void haltBelow(long index, Halt.Duplicate halt);
 
     /**
      * Stops the replica, which then runs as a {@link HaltedReplica}.

@@ -12,7 +12,6 @@ import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Distrusted;
 import io.murmuration.core.model.LogRpc.SnapshotOffer;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Remedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -147,12 +146,11 @@ final class Follower {
                         Locale.ROOT,
                         "%s, the leader of term %d, excludes this node from replication and the quorum, because it"
                                 + " has lost entries that it acknowledged up to index %,d. Its disk was restored or"
-                                + " corrupted. To replace this replica, %s.%s",
+                                + " corrupted. Run explain on %s for the remedy.",
                         leader,
                         term,
                         said.acknowledged(),
-                        Remedy.forceErase(state.self().node()),
-                        Remedy.thenReplace(state.self().node()));
+                        leader);
     }
 
     /**

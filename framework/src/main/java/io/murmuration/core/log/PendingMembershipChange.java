@@ -93,8 +93,7 @@ final class PendingMembershipChange {
                 .filter(strays::containsKey)
                 .findFirst()
                 .map(node -> node + " belongs to another group of this name, " + strays.get(node)
-                        + ", probably because it bootstrapped its own. To discard that one, " + Remedy.forceErase(node)
-                        + "." + Remedy.thenAdd()
+                        + ", probably because it bootstrapped its own." + Remedy.giveUp(node) + Remedy.thenAdd()
                         + " Its murmuration.members must name members of this group.")
                 .orElse(null);
     }

@@ -12,7 +12,6 @@ import io.murmuration.core.model.LogRpc.Mismatched;
 import io.murmuration.core.model.LogRpc.SnapshotOffer;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Remedy;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -432,9 +431,7 @@ final class Replication {
         state.emit(new Effect.Send(progress.peer().node(), progress.distrusted(term, now)));
         state.emit(new Effect.Warn(progress.peer() + " " + what + " in term " + term
                 + ". Its disk was restored or corrupted, so it is excluded from replication and the quorum until the"
-                + " next term. To replace that replica, "
-                + Remedy.forceErase(progress.peer().node()) + "."
-                + Remedy.thenReplace(progress.peer().node())));
+                + " next term. Run explain on this node for the remedy."));
     }
 
     private long timeout() {

@@ -20,7 +20,8 @@ public sealed interface Halt {
     }
 
     /**
-     * This group was bootstrapped by mistake: its nodes were already members of another group with the same name.
+     * This group was started by mistake: its nodes were already members of another group with the same name, or it is
+     * one of two recoveries of the same group.
      *
      * @param original the id of the other group
      * @param members the other group's members

@@ -21,6 +21,12 @@ public final class Remedy {
         return command(" --force", node);
     }
 
+    /** {@return the sentences on a replica of another group. Without force, a member of it refuses to be erased} */
+    public static String giveUp(String node) {
+        return " That group may be serving, so check it with \"murmuration status\" first. If it is unused, "
+                + erase(node) + ".";
+    }
+
     private static String command(String option, String node) {
         return "run \"murmuration erase --group " + GROUP + " --confirm " + GROUP + option + "\" with the URL of "
                 + node;

@@ -26,8 +26,8 @@ class ReplicaLifecycleTest {
     private int runs;
 
     private ReplicaLifecycle started(@Nullable Supplier<Collection<String>> contacts) {
-        ReplicaLifecycle lifecycle =
-                new ReplicaLifecycle(new StartMode(false, false, contacts), recording(ReplicaLifecycle.Host.class));
+        ReplicaLifecycle lifecycle = new ReplicaLifecycle(
+                new StartMode(false, false, false, contacts), recording(ReplicaLifecycle.Host.class));
         lifecycle.start();
         return lifecycle;
     }
@@ -83,7 +83,7 @@ class ReplicaLifecycleTest {
     }
 
     @Test
-    void aPlacedReplicaThatStaysDownLooksForTheOtherMembers() {
+    void aReplicaWithContactsThatStaysDownLooksForTheOtherMembers() {
         fail(started(() -> List.of("n1", "n2")), new InvariantViolation("entries are missing"));
 
         assertThat(effects)

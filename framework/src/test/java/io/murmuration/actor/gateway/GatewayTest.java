@@ -41,6 +41,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.snapshot.SnapshotsView;
 import io.murmuration.machine.Command;
 import java.time.Duration;
@@ -376,7 +377,7 @@ class GatewayTest {
                                 null,
                                 null,
                                 null),
-                        List.of()));
+                        PeerNotices.NONE));
         fixture.machine
                 .expectMessageClass(MachineMessage.AskStatus.class)
                 .replyTo()

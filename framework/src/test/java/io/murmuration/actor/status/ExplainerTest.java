@@ -13,6 +13,7 @@ import io.murmuration.core.log.Logs;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Order;
+import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import java.time.Duration;
 import java.util.List;
@@ -83,7 +84,7 @@ class ExplainerTest {
             assertThat(finding.kind()).isEqualTo(Kind.NO_LEADER);
             assertThat(finding.sentence())
                     .matches("n2, n3 and n4 have not answered for \\d\\.\\d s; a majority of 5 is needed\\."
-                            + " Start .*murmuration recover.*");
+                            + " Start .*may be serving without this node\\.");
         });
         assertThat(situation.explained().summary()).startsWith("No leader is known in term ");
     }
@@ -235,6 +236,31 @@ class ExplainerTest {
         assertThat(situation.sentence(Kind.NOT_APPLIED))
                 .isEqualTo("This node has applied 1 of 1,001 committed entries and is catching up. Wait; if the gap"
                         + " grows, its folds are too slow for the load.");
+    }
+
+    @Test
+    void suggestsARecoveryOnlyIfAMajorityIsKnownToHaveLostItsDisks() {
+        Situation situation = Situation.leading();
+        situation.cut.addAll(List.of("n2", "n3", "n4", "n5"));
+        situation.runs(T.multipliedBy(600));
+        assertThat(situation.sentence(Kind.NO_LEADER)).doesNotContain("recover");
+
+        situation.notices = new PeerNotices(List.of(), "Evidence.");
+
+        assertThat(situation.sentence(Kind.NO_LEADER)).isEqualTo("No leader is known. Evidence.");
+    }
+
+    @Test
+    void neverAdvisesErasingAMajority() {
+        Situation situation = Situation.leading();
+        for (String node : List.of("n2", "n3", "n4")) {
+            situation.leader().receive(Logs.peer(node), new LogRpc.Matched(1, 1, 999), situation.now);
+        }
+
+        assertThat(situation.sentences(Kind.MEMBER_BEHIND))
+                .hasSize(3)
+                .allSatisfy(sentence ->
+                        assertThat(sentence).contains("erase nothing").doesNotContain("murmuration erase"));
     }
 
     @Test

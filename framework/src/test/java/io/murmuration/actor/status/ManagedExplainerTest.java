@@ -10,7 +10,7 @@ import io.murmuration.core.apply.ManagedView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.FeatureLevel;
-import java.util.List;
+import io.murmuration.core.model.PeerNotices;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +51,7 @@ final class ManagedExplainerTest {
                 log.leading());
         return Explainer.explain(situation
                 .replies()
-                .with(new StatusPart.OfLog(changed, List.of()))
+                .with(new StatusPart.OfLog(changed, PeerNotices.NONE))
                 .with(new StatusPart.OfMachine(log.commit(), 0, true, copyingMillis >= 0, view)));
     }
 

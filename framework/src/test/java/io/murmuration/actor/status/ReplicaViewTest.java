@@ -7,6 +7,7 @@ import io.murmuration.actor.status.ReplicaView.Contact;
 import io.murmuration.actor.status.ReplicaView.TermRun;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.PeerNotices;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ final class ReplicaViewTest {
         assertThat(situation.leader().termStarts(0)).isEmpty();
 
         List<EntryId> starts = List.of(new EntryId(3, 1), new EntryId(4, 2), new EntryId(8, 5));
-        assertThat(ReplicaView.of(situation.replies().with(new StatusPart.OfLog(log, List.of(), starts)))
+        assertThat(ReplicaView.of(situation.replies().with(new StatusPart.OfLog(log, PeerNotices.NONE, starts)))
                         .terms())
                 .containsExactly(
                         new TermRun(1, 3, 3),

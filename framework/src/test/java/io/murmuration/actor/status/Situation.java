@@ -26,6 +26,7 @@ import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.time.Duration;
@@ -63,6 +64,7 @@ public final class Situation {
     boolean foldHangs;
     boolean electionIsDeaf;
     boolean hasState = true;
+    PeerNotices notices = PeerNotices.NONE;
     SnapshotsView snapshots = SnapshotsView.NONE;
     ClientView gateway = new ClientView(0, 0, 1 << 20, 0, null, null, "n1", null);
     public long now = 5_000_000_000L;
@@ -175,7 +177,7 @@ public final class Situation {
                 logs.get("n1").view(now),
                 new StatusPart.OfMachine(applied, 0, hasState, false),
                 snapshots,
-                List.of());
+                notices);
     }
 
     List<String> sentences(Finding.Kind kind) {

@@ -3,6 +3,7 @@ package io.murmuration.core.founding;
 import static io.murmuration.core.log.Logs.members;
 import static io.murmuration.core.log.Logs.peer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.EntryId;
@@ -13,6 +14,7 @@ import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
@@ -33,6 +35,7 @@ class PeerMonitorTest {
     private static final Halt.Fork FORK = new Halt.Fork(4, "Evidence.");
 
     private final List<Object> effects = new ArrayList<>();
+    private PeerNotices notices = PeerNotices.NONE;
     private final PeerPort port = new PeerPort() {
         @Override
         public void send(String node, FoundingRpc rpc) {
@@ -55,8 +58,13 @@ class PeerMonitorTest {
         }
 
         @Override
-        public void otherGroups(List<Notice> notices) {
-            effects.add(notices.stream().map(Notice::node).toList());
+        public void report(PeerNotices current) {
+            notices = current;
+        }
+
+        @Override
+        public void haltBelow(long index, Halt.Duplicate halt) {
+            effects.add("halt below " + index);
         }
 
         @Override
@@ -207,18 +215,108 @@ class PeerMonitorTest {
         assertThat(effects).containsExactly(new Halt.Superseded(OTHER, others("n2")));
     }
 
-    @Test
-    void anotherGroupIsReportedUntilItFallsSilentAndTheExchangeEnds() {
+    private PeerMonitor meeting(UUID incarnation) {
         PeerMonitor monitor = monitor(members("n1"), members("n1"));
         monitor.leaderKnown(true, 0);
-        FoundingRpc.Knows knows = new FoundingRpc.Knows(OTHER, others("n1", "n2"), others("n1"));
+        knows(monitor, incarnation, OTHER);
+        return monitor;
+    }
 
-        monitor.on(new Peer("n2", OTHER), OTHER, knows, 0);
-        monitor.on(new Peer("n2", OTHER), OTHER, knows, 1);
-        monitor.tick(List.of(), 20 * T);
-        monitor.tick(List.of(), 20 * T + 1);
+    private static void knows(PeerMonitor monitor, UUID incarnation, UUID group) {
+        monitor.on(new Peer("n2", incarnation), group, new FoundingRpc.Knows(group, others("n2"), others("n2")), 0);
+    }
 
-        assertThat(effects).containsExactly(List.of("n2"), "n2 Knows", "describe n2", "describe n2", List.of());
+    @Test
+    void twoGroupsDoNotReplyToEachOtherForever() {
+        knows(meeting(OTHER), OTHER, OTHER);
+
+        assertThat(effects).containsExactly("n2 Knows", "describe n2", "describe n2");
+    }
+
+    @Test
+    void aRunningGroupStaysReportedAndProbedWhileItIsSilent() {
+        PeerMonitor monitor = meeting(OTHER);
+
+        monitor.tick(List.of(), 10_000 * T);
+        monitor.on(new Peer("n2", FoundingRpc.CLIENT), null, new FoundingRpc.AreYouEmpty(), 10_000 * T);
+
+        assertThat(effects).contains("n2 AreYouEmpty");
+        assertThat(notices.otherGroups())
+                .singleElement()
+                .extracting(Notice::sentence, STRING)
+                .contains("murmuration dismiss n2")
+                .doesNotContain("erase");
+    }
+
+    @Test
+    void aReportEndsWithItsCause() {
+        meeting(OTHER).on(peer("n2"), null, new FoundingRpc.Empty(OTHER), 0);
+        assertThat(notices.otherGroups()).as("erased").isEmpty();
+
+        meeting(OTHER).on(peer("n2"), OWN, new FoundingRpc.AreYouEmpty(), 0);
+        assertThat(notices.otherGroups()).as("added").isEmpty();
+
+        PeerMonitor monitor = meeting(FoundingRpc.HALTED);
+        assertThat(notices.otherGroups().toString()).contains("has halted", "murmuration erase");
+        monitor.tick(List.of(), 40 * T);
+        assertThat(notices.otherGroups()).as("halted, and then stopped").isEmpty();
+    }
+
+    @Test
+    void aDismissalLastsUntilTheNodeNamesAnotherGroup() {
+        PeerMonitor monitor = meeting(OTHER);
+
+        monitor.dismiss("n2");
+        knows(monitor, OTHER, OTHER);
+        assertThat(notices.otherGroups()).isEmpty();
+
+        knows(monitor, OTHER, new UUID(3, 3));
+        assertThat(notices.otherGroups()).hasSize(1);
+    }
+
+    /** What a recovery of OTHER does when it hears a leader whose group has this predecessor. */
+    private List<Object> meetsRecovery(Members own, UUID theirs, UUID predecessor, Members grown) {
+        PeerMonitor monitor = monitor(members("n1"), own.withPredecessors(Predecessors.NONE.recovering(OTHER)));
+        Peer from = new Peer("n2", theirs);
+        effects.clear();
+        monitor.on(from, theirs, new FoundingRpc.Supersedes(predecessor, grown), 0);
+        monitor.on(from, theirs, new FoundingRpc.Leads(theirs, grown, new EntryId(20, 4), Lineage.EMPTY), 0);
+        return effects;
+    }
+
+    @Test
+    void aSoleMemberYieldsToAnotherRecoveryThatHasGrownOrIsAhead() {
+        UUID lower = new UUID(0, 1);
+        UUID higher = new UUID(3, 3);
+        Members sole = members("n1");
+
+        assertThat(meetsRecovery(sole, higher, OTHER, others("n2"))).containsExactly("halt below 20");
+        assertThat(meetsRecovery(sole, lower, OTHER, others("n2"))).containsExactly("halt below 21");
+        assertThat(meetsRecovery(sole, higher, OTHER, others("n2", "n3")))
+                .containsExactly("halt below " + Long.MAX_VALUE);
+        assertThat(meetsRecovery(members("n1", "n4"), higher, OTHER, others("n2", "n3")))
+                .as("it has grown")
+                .isEmpty();
+        assertThat(meetsRecovery(sole, higher, new UUID(4, 4), others("n2", "n3")))
+                .as("unrelated")
+                .isEmpty();
+    }
+
+    @Test
+    void aMajorityIsLostOnlyIfItsNodesAnswerWithEmptyDisks() {
+        Members three = members("n1", "n2", "n3");
+        PeerMonitor monitor = monitor(three, three);
+
+        monitor.on(new Peer("n2", OTHER), null, new FoundingRpc.AreYouEmpty(), 0);
+        monitor.on(new Peer("n3", FoundingRpc.CLIENT), null, new FoundingRpc.AreYouEmpty(), 0);
+        monitor.tick(List.of(), 1_000 * T);
+        assertThat(notices.lostMajority()).isNull();
+
+        monitor.on(new Peer("n3", OTHER), null, new FoundingRpc.Empty(OTHER), 0);
+        assertThat(notices.lostMajority()).contains("n2, n3 answer with an empty disk", "murmuration recover");
+
+        monitor.on(peer("n3"), OWN, new FoundingRpc.AreYouEmpty(), 0);
+        assertThat(notices.lostMajority()).isNull();
     }
 
     @Test

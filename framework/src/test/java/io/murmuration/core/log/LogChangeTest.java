@@ -231,7 +231,8 @@ class LogChangeTest {
                 .isInstanceOfSatisfying(
                         Declined.class,
                         declined -> assertThat(declined.why())
-                                .contains("c belongs to another group", "--force\" with the URL of c")
+                                .contains("c belongs to another group", "may be serving", "with the URL of c")
+                                .doesNotContain("--force")
                                 .endsWith("Then retry."));
     }
 

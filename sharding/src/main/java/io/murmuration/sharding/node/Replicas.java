@@ -65,14 +65,6 @@ final class Replicas {
         return watching(shard, slots.apply(shard).start());
     }
 
-    /** Restarts a replica from {@link #start} if it has halted, so that its node can reach the members that serve. */
-    CompletionStage<Void> bypassIfHalted(int shard) {
-        return inspect(List.of(shard), each -> false)
-                .thenCompose(found -> found.values().stream().anyMatch(Inspection::isHalted)
-                        ? watching(shard, slots.apply(shard).rejoin())
-                        : CompletableFuture.completedFuture(null));
-    }
-
     /** The groups that have a running replica, in order. */
     Set<Integer> running() {
         watched.forEach((shard, known) -> {

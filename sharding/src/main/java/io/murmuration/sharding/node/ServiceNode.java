@@ -187,7 +187,7 @@ public final class ServiceNode {
     /** The placement group cannot bootstrap without all its initial members, even those that host no shard. */
     private CompletionStage<Void> resume() {
         if (resumed) {
-            return failures > 0 ? replicas.bypassIfHalted(PlacementMap.PLACEMENT) : done();
+            return done();
         }
         List<String> members = settings.rules().initialMembers();
         // The members of a client default to its own name.

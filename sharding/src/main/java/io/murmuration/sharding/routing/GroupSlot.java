@@ -284,12 +284,7 @@ public final class GroupSlot {
 
     /** Starts a replica as {@link Murmuration#start} does, unless one is running. */
     public CompletionStage<Void> start() {
-        return bootstrap(() -> node.start(group.get()));
-    }
-
-    /** A halted replica passes requests on only if it has contacts, which {@link #start} does not give it. */
-    public CompletionStage<Void> rejoin() {
-        return whileOpen(() -> replica() == null || replica() == joined ? done() : switchTo(this::joinNow));
+        return bootstrap(() -> node.start(group.get(), contacts));
     }
 
     private void joinNow() {

@@ -50,9 +50,23 @@ final class ShardMutants {
                         .withShards("RESTORE_FROM_COPY", "CHANGE_MEMBERS")
                         .caughtBy("PLACEMENT_SETTLES"),
                 Mutant.of("halted replica closes its gateway", "routing", "its node cannot reach the shard")
-                        .patch("actor/driver/PeerDriver.java", "if (host.suggested() == null) {", "if (core != null) {")
+                        .patch("actor/driver/PeerDriver.java", "if (contacts == null) {", "if (core != null) {")
                         .withShards("LOST_MAJORITY")
                         .caughtBy("LIVENESS"),
+                Mutant.of("initial member has no contacts", "routing", "it cannot read the map past its own replica")
+                        .patch(
+                                "actor/driver/ReplicaLifecycle.java",
+                                "contacts() { return mode.contacts();",
+                                "contacts() { return mode.placed() ? mode.contacts() : null;")
+                        .withShards("LOST_MAJORITY")
+                        .caughtBy("LIVENESS"),
+                Mutant.of("only a placed replica forwards", "routing", "a diverged copy of the map cuts its node off")
+                        .patch(
+                                "actor/driver/ReplicaLifecycle.java",
+                                "mode.contacts(); if (contacts != null) {",
+                                "mode.contacts(); if (contacts != null && mode.placed()) {")
+                        .caughtByUnitTest("io.murmuration.actor.driver.ReplicaLifecycleTest#"
+                                + "aReplicaWithContactsThatStaysDownLooksForTheOtherMembers"),
                 Mutant.of("halted replica taken for a member", "routing", "a client asks only the halted group")
                         .patch(
                                 "actor/driver/PeerDriver.java",

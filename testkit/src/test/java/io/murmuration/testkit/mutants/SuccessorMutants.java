@@ -65,6 +65,25 @@ final class SuccessorMutants {
                         .patch("core/model/Predecessors.java", "superseded ? groups : List.of()", "List.of()")
                         .inWorldsWith(RECOVERIES)
                         .caughtBy("INCIDENT_FOUND"),
+                Mutant.of("second recovery ignored", "recovery", "both survivors serve separate histories")
+                        .patch(MONITOR, "siblings.add(theirs);", "siblings.remove(theirs);")
+                        .inWorldsWith(RECOVERIES)
+                        .caughtBy("INCIDENT_FOUND"),
+                Mutant.of("both recoveries yield", "recovery", "no survivor serves")
+                        .patch("actor/driver/LogDriver.java", "core.last().index() < m.index()", "m.index() > 0")
+                        .inWorldsWith(RECOVERIES)
+                        .caughtBy("INCIDENT_FOUND", "NO_FALSE_ALARM"),
+                Mutant.of("kept recovery halts again", "recovery", "keep-history does not last")
+                        .patch(
+                                "actor/driver/PeerDriver.java",
+                                "if (!settings.keptHistories()",
+                                "if (index > 0 || !settings.keptHistories()")
+                        .inWorldsWith(RECOVERIES)
+                        .caughtBy("INCIDENT_FOUND"),
+                Mutant.of("silent group forgotten", "recovery", "the finding ends before its alert fires")
+                        .patch("core/founding/OtherGroups.java", "report.halted() && now", "now")
+                        .inWorldsWith(RECOVERIES)
+                        .caughtBy("INCIDENT_FOUND"),
                 Mutant.of("tail not folded", "recovery", "the commands after the survivor's snapshot are lost")
                         .patch(
                                 "core/apply/Succession.java",

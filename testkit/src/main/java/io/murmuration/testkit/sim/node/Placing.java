@@ -4,19 +4,14 @@ import io.murmuration.Group;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How an application has started a group on a node.
  *
  * @param founders the initial members, or only this node's name if it never bootstraps
- * @param contacts supplies the nodes that are expected to be members; null if the initial members are configured
+ * @param contacts supplies the nodes that are expected to be members
  */
-record Placing(
-        Kind kind,
-        Group<?> group,
-        List<String> founders,
-        @Nullable Supplier<Collection<String>> contacts) {
+record Placing(Kind kind, Group<?> group, List<String> founders, Supplier<Collection<String>> contacts) {
     /** The method of {@code Murmuration} that was called. */
     enum Kind {
         START,

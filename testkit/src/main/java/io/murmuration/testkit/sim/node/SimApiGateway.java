@@ -20,6 +20,7 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.PeerNotices;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
@@ -138,7 +139,7 @@ final class SimApiGateway extends SimGateway {
                 null,
                 null,
                 null,
-                List.of());
+                PeerNotices.NONE);
         for (StatusPart part : parts) {
             status = status.with(part);
         }

@@ -48,9 +48,9 @@ public final class SimGroupHost implements GroupHost {
     }
 
     @Override
-    public Replica<?> start(Group<?> group) {
+    public Replica<?> start(Group<?> group, Supplier<Collection<String>> contacts) {
         return replica(new Placing(
-                Placing.Kind.START, group, node(group.name()).startup().founders(), null));
+                Placing.Kind.START, group, node(group.name()).startup().founders(), contacts));
     }
 
     @Override

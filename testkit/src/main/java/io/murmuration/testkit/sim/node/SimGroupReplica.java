@@ -6,6 +6,7 @@ import io.murmuration.Indexed;
 import io.murmuration.MembersView;
 import io.murmuration.Replica;
 import io.murmuration.Status;
+import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusReplies;
 import io.murmuration.actor.status.Explainer;
@@ -18,7 +19,7 @@ import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** A simulated node's {@link Replica}, without streams and reseeding. Not thread-safe. */
+/** A simulated node's {@link Replica}, without streams. Not thread-safe. */
 final class SimGroupReplica extends SimGroupClient implements Replica<Object> {
     SimGroupReplica(SimNode node, SimApiGateway gateway) {
         super(node, gateway, List::of);
@@ -99,10 +100,10 @@ final class SimGroupReplica extends SimGroupClient implements Replica<Object> {
 
     @Override
     public void reseed() {
-        throw notSimulated();
+        gateway.toGroup(new GroupMessage.Reseed());
     }
 
     private static UnsupportedOperationException notSimulated() {
-        return new UnsupportedOperationException("The simulator has no streams, and does not reseed on request.");
+        return new UnsupportedOperationException("The simulator has no streams.");
     }
 }

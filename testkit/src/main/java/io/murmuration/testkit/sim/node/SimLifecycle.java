@@ -27,8 +27,9 @@ final class SimLifecycle implements ReplicaLifecycle.Host {
         if (contacts == null && node.environment().suggested() != null) {
             contacts = () -> Objects.requireNonNull(node.environment().suggested());
         }
+        boolean placed = contacts != null && (placing == null || placing.kind() != Placing.Kind.START);
         boolean create = placing != null && placing.kind() == Placing.Kind.CREATE;
-        this.core = new ReplicaLifecycle(new StartMode(create, false, contacts), this);
+        this.core = new ReplicaLifecycle(new StartMode(create, false, placed, contacts), this);
     }
 
     @Override

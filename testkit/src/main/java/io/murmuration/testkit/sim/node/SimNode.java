@@ -20,6 +20,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
 import java.io.StreamCorruptedException;
@@ -295,6 +296,17 @@ public final class SimNode {
     public @Nullable HaltedReplica halted() {
         GroupDriver driver = lifecycle == null ? null : lifecycle.driver();
         return driver == null ? null : driver.halted();
+    }
+
+    /** Whether the replica stays down until it is reseeded. */
+    public boolean diverged() {
+        return lifecycle != null && lifecycle.diverged();
+    }
+
+    /** What the running replica reports about other nodes. */
+    public PeerNotices notices() {
+        SimReplicaActors running = actors();
+        return running == null ? PeerNotices.NONE : running.notices();
     }
 
     /** Whether the journal holds nothing but the tombstone of a deleted group. */

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a replica, from journal recovery until it stops (fence rule F5). Not thread-safe. */
@@ -128,6 +129,11 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
     @Override
     public @Nullable Collection<String> suggested() {
         return lifecycle.suggested();
+    }
+
+    @Override
+    public @Nullable Supplier<Collection<String>> contacts() {
+        return lifecycle.contacts();
     }
 
     /** Simulated nodes have no addresses. */

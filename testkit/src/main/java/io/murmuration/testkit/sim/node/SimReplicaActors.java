@@ -19,6 +19,7 @@ import io.murmuration.core.log.LogSettings;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.SnapshotRpc.Held;
@@ -228,6 +229,10 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
 
     List<StatusPart> status() {
         return List.of(electionDriver.status(), logDriver.status(), machineDriver.status(), snapshots.status());
+    }
+
+    PeerNotices notices() {
+        return logDriver.status().notices();
     }
 
     Election election() {

@@ -3,28 +3,15 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
-import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
-import io.murmuration.core.model.StartingPoint;
-import io.murmuration.core.model.StoreRecord;
-import io.murmuration.core.model.SuccessorRecords;
-import io.murmuration.core.model.SuccessorSnapshot;
 import io.murmuration.testkit.sim.node.SimCall;
-import io.murmuration.testkit.sim.node.SimDisk;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
-import io.murmuration.testkit.sim.node.SimSnapshotReader;
-import java.util.ArrayList;
+import io.murmuration.testkit.sim.node.SurvivorDisk;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +70,9 @@ final class LostMajorityIncident extends SuccessorIncident {
                 .findFirst()
                 .ifPresent(this::awaitService);
         grow();
+        if (random.chance(SOMETIMES)) {
+            new RecoveredTwiceIncident(simulation, random, voters).run();
+        }
     }
 
     private boolean runsPredecessor(SimNode node) {
@@ -103,29 +93,14 @@ final class LostMajorityIncident extends SuccessorIncident {
 
     private void recover(SimNode survivor) {
         stop(survivor);
-        SimDisk.Copy disk = survivor.disk().copy();
-        Replay replay = new Replay();
-        disk.records().forEach(replay::add);
-        Recovered stored = replay.result();
-        SimSnapshotReader reader =
-                new SimSnapshotReader(survivor, Objects.requireNonNull(stored.group()), stored.founded());
-        Map.Entry<Long, Blocks> newest = disk.snapshots().lastEntry();
-        Blocks bytes = newest == null ? Blocks.of(new byte[0]) : newest.getValue();
-        Snapshot snapshot = newest == null ? null : reader.read(bytes);
-        EntryId covered = snapshot == null ? EntryId.NONE : snapshot.last();
-        Recovered journal = StartingPoint.of(stored, covered, snapshot == null ? Members.NONE : snapshot.members())
-                .recovered();
-
-        EntryId start = advance(journal.last().index(), journal.ballot().term());
-        RestorePoint point = SuccessorRecords.recoveryPoint(journal, survivor.name(), random.nextLong(), start);
-        simulation.trace(survivor.name() + " is recovered up to " + journal.last() + ": " + point);
-        Machine<?> replayed = replay(reader.blueprint(group.machine(survivor)), snapshot, journal);
+        SurvivorDisk disk = new SurvivorDisk(survivor);
+        RestorePoint point = disk.recover(
+                random,
+                advance(disk.journal.last().index(), disk.journal.ballot().term()));
+        simulation.trace(survivor.name() + " is recovered up to " + disk.journal.last() + ": " + point);
+        Machine<?> replayed = replay(disk.reader.blueprint(group.machine(survivor)), disk.snapshot, disk.journal);
         checker.expect(point, replayed.state(), replayed.time(), replayed.managed());
-        // The tool deletes the old records last, so an interrupted run leaves them behind.
-        List<StoreRecord> records = new ArrayList<>(random.nextBoolean() ? disk.records() : List.of());
-        records.addAll(SuccessorRecords.recovered(
-                journal, point, new Peer(survivor.name(), random.uuid()), point.groupId(random.uuid())));
-        write(survivor, records, new SuccessorSnapshot(point, SuccessorRecords.tail(journal, covered.index()), bytes));
+        checker.wiped(survivor);
     }
 
     /** The state that the survivor would have reached by committing its whole log. */

@@ -278,11 +278,16 @@ final class Incidents {
         operator.restart(survivor);
         // Other groups lose their majority to the same event, and are recovered with this one.
         boolean all = how < 3 && random.nextBoolean();
+        // A script may run the same command on a second survivor.
+        SimProcess second = how < 3 && away % 4 == 0 && !lost.isEmpty() ? lost.get(0) : null;
         for (int each : groups().toArray()) {
             boolean too = all && (each != MAP || !mapIsBusy);
             if ((each == shard || too) && operator.holders(each).contains(survivor)) {
                 mapIsBusy |= each == MAP;
                 operator.recover(survivor, each);
+                if (second != null && operator.holders(each).contains(second)) {
+                    operator.recover(second, each);
+                }
             }
         }
         if (leaves) {

@@ -4,13 +4,11 @@ import io.murmuration.core.founding.HaltedReplica;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
-import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.SuccessorRecords;
 import io.murmuration.core.model.SuccessorSnapshot;
@@ -20,6 +18,7 @@ import io.murmuration.testkit.sim.node.SimDisk;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.node.SimSnapshotReader;
+import io.murmuration.testkit.sim.node.SurvivorDisk;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -156,24 +155,12 @@ final class Operator {
     void recover(SimProcess survivor, int shard) {
         restart(survivor);
         SimNode node = survivor.node(shard);
-        Recovered stored = journal(node);
-        SimSnapshotReader reader =
-                new SimSnapshotReader(node, Objects.requireNonNull(stored.group()), stored.founded());
-        Map.Entry<Long, Blocks> newest = node.disk().snapshots().lastEntry();
-        Blocks bytes = newest == null ? Blocks.of(new byte[0]) : newest.getValue();
-        Snapshot snapshot = newest == null ? null : reader.read(bytes);
-        EntryId covered = snapshot == null ? EntryId.NONE : snapshot.last();
-        Recovered journal = StartingPoint.of(stored, covered, snapshot == null ? Members.NONE : snapshot.members())
-                .recovered();
-        EntryId start =
-                new EntryId(journal.last().index() + ADVANCE, journal.ballot().term() + 1);
-        RestorePoint point = SuccessorRecords.recoveryPoint(journal, node.name(), random.nextLong(), start);
-        UUID id = point.groupId(random.uuid());
-        note("recovers " + node.label() + " at " + journal.last() + " from " + stored.group() + " as " + id);
-        write(
-                node,
-                SuccessorRecords.recovered(journal, point, new Peer(node.name(), random.uuid()), id),
-                new SuccessorSnapshot(point, SuccessorRecords.tail(journal, covered.index()), bytes));
+        SurvivorDisk disk = new SurvivorDisk(node);
+        Recovered old = disk.journal;
+        disk.recover(
+                random, new EntryId(old.last().index() + ADVANCE, old.ballot().term() + 1));
+        note("recovers " + node.label() + " at " + old.last() + " from " + old.group() + " as "
+                + journal(node).group());
         simulation.checker().rewrites(shard, true);
     }
 
@@ -221,6 +208,14 @@ final class Operator {
         note("keeps the history of " + node.label());
         node.configure(new SimNode.Startup(node.startup().founders(), false, halted.token()));
         restart(simulation.processOf(node));
+    }
+
+    /** Runs {@code murmuration reseed}. */
+    void reseed(SimNode node) {
+        note("reseeds " + node.label());
+        Objects.requireNonNull(
+                        simulation.processOf(node).groups().replica(node.group().name()))
+                .reseed();
     }
 
     /** Runs {@code murmuration erase}. */

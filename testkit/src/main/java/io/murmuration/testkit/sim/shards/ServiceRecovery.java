@@ -143,6 +143,9 @@ final class ServiceRecovery {
         SimNode leader = operator.leader(shard);
         if (leader != null) {
             servedAt[shard + 1] = simulation.now();
+            if (shard == PlacementMap.PLACEMENT) {
+                eraseGrownRival(leader);
+            }
             if (simulation.checker().isRewritten(shard)) {
                 operator.replicas(shard).forEach(node -> eraseIfLeftBehind(node, leader));
             }
@@ -150,6 +153,7 @@ final class ServiceRecovery {
                 operator.replicas(shard).stream()
                         .filter(node -> node.halted() != null || holdsUnusedBackup(node, leader))
                         .forEach(operator::erase);
+                operator.replicas(shard).stream().filter(SimNode::diverged).forEach(operator::reseed);
                 replaceLost(leader, shard);
             }
         } else if (simulation.checker().isRewritten(shard)
@@ -167,6 +171,26 @@ final class ServiceRecovery {
                 operator.keepHistory(best);
             } else {
                 operator.recover(simulation.processOf(best), shard);
+            }
+        }
+    }
+
+    /** Two recoveries of the map that have both grown only report each other, and the operator gives one up. */
+    private void eraseGrownRival(SimNode leader) {
+        List<SimNode> replicas = operator.replicas(PlacementMap.PLACEMENT);
+        for (SimNode rival : replicas) {
+            if (rival.leads()
+                    && Stream.of(leader, rival)
+                            .allMatch(node -> members(node).voters().size() > 1)
+                    && members(rival).predecessors().equals(members(leader).predecessors())
+                    && leader.notices().otherGroups().stream()
+                            .anyMatch(each -> each.node().equals(rival.name()))) {
+                remediedAt = simulation.now();
+                replicas.stream()
+                        .filter(node -> Objects.equals(node.groupId(), rival.groupId()))
+                        .toList()
+                        .forEach(operator::erase);
+                return;
             }
         }
     }
@@ -241,7 +265,7 @@ final class ServiceRecovery {
         return null;
     }
 
-    /** Every node must reach the one history of every shard, also while it keeps a halted replica. */
+    /** Every node must reach the one history of every group, also past a halted or diverged replica. */
     private @Nullable String whyNotReachable() {
         for (int shard = 0; shard < shards; shard++) {
             SimNode leader = operator.leader(shard);
@@ -260,6 +284,12 @@ final class ServiceRecovery {
                 if (read.answer == null || !read.answer.history().startsWith(floor)) {
                     return read + " ends with " + (read.answer == null ? read.reason : "another history");
                 }
+            }
+        }
+        Duration patience = Duration.ofNanos(10 * timeout);
+        for (SimProcess process : simulation.nodes()) {
+            if (!process.isUp() || result(process.service().admin().placement(patience)) == null) {
+                return process.name() + " cannot read the map";
             }
         }
         return whyNotOneHistory();

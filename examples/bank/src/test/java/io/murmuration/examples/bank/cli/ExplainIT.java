@@ -73,7 +73,7 @@ class ExplainIT {
             fleet.kill(frozen);
             String both = leader.compareTo(frozen) < 0 ? leader + " and " + frozen : frozen + " and " + leader;
             String why = both + " have not answered for \\d+\\.\\d s; a majority of 3 is needed\\. Start or"
-                    + " reconnect those nodes.*murmuration recover.*";
+                    + " reconnect those nodes.*may be serving without this node.*";
             awaitSaid(Map.of(leader, DOES_NOT_ANSWER, frozen, DOES_NOT_ANSWER, stays, why));
             JsonNode alone = asked(fleet, stays);
             assertThat(alone.path("well").asBoolean()).isFalse();
