@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the node's metrics in Prometheus' text format at {@code /metrics} on the management port.
+ * Serves the metrics of the node and its JVM in Prometheus' text format at {@code /metrics} on the management port.
  *
  * @since 0.2.0
  */
@@ -110,7 +110,11 @@ public final class MetricsRoutes implements ManagementRouteProvider {
             if (TlsSettings.from(system.settings().config()).isPresent()) {
                 NodeTls.get(system).bindTo(registry);
             }
-            return registry::scrape;
+            JvmMetrics jvm = new JvmMetrics(system, registry);
+            return () -> {
+                jvm.bind();
+                return registry.scrape();
+            };
         }
     }
 }

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.murmuration.Murmuration;
@@ -216,6 +218,55 @@ final class MetricsTest {
         Awaitility.await()
                 .atMost(LONG)
                 .until(() -> registry.getMeters().isEmpty() && late.getMeters().isEmpty());
+    }
+
+    @Test
+    void exportsTheJvmOnlyAtItsOwnPortAndStopsListeningWithTheNode() {
+        MeterRegistry applications = new SimpleMeterRegistry();
+        nodes.start(1, "n1").metrics().bindTo(applications);
+        nodes.scrape(1);
+
+        List<String> series = nodes.scrape(1).text().lines().toList();
+        for (String name : List.of(
+                "jvm_memory_used_bytes",
+                "jvm_gc_memory_allocated_bytes_total",
+                "jvm_threads_live_threads",
+                "process_cpu_usage",
+                "process_files_open_files",
+                "process_start_time_seconds")) {
+            assertThat(series).as(name).anyMatch(line -> line.matches(name + "\\{.*node=\"n1\".*"));
+        }
+        assertThat(applications.getMeters())
+                .isNotEmpty()
+                .allMatch(meter -> meter.getId().getName().startsWith("murmuration."));
+
+        MeterRegistry stopped = new SimpleMeterRegistry();
+        JvmMetrics jvm = new JvmMetrics(nodes.system(1).classicSystem(), stopped);
+        jvm.bind();
+        jvm.bind();
+        awaitCollection(stopped);
+        nodes.stop(1);
+        MeterRegistry witness = new SimpleMeterRegistry();
+        try (JvmGcMetrics listening = new JvmGcMetrics()) {
+            listening.bindTo(witness);
+            // Notifications arrive in order, so any that was under way has arrived afterwards.
+            awaitCollection(witness);
+            long before = collections(stopped);
+            awaitCollection(witness);
+            assertThat(collections(stopped)).isEqualTo(before);
+        }
+    }
+
+    private static void awaitCollection(MeterRegistry registry) {
+        long before = collections(registry);
+        System.gc();
+        Awaitility.await().atMost(LONG).until(() -> collections(registry) > before);
+    }
+
+    private static long collections(MeterRegistry registry) {
+        return registry.find("jvm.gc.pause").timers().stream()
+                .mapToLong(Timer::count)
+                .sum();
     }
 
     @Test

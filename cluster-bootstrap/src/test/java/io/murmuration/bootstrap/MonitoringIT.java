@@ -87,8 +87,10 @@ final class MonitoringIT {
         Scrape scrape = scrapeOfEveryMetric();
 
         Set<String> exported = new TreeSet<>();
-        for (String line :
-                scrape.text().lines().filter(line -> line.startsWith("# TYPE")).toList()) {
+        for (String line : scrape.ownText()
+                .lines()
+                .filter(line -> line.startsWith("# TYPE"))
+                .toList()) {
             String[] words = line.substring("# TYPE murmuration_".length()).split(" ", -1);
             if (!words[0].endsWith("_seconds_max")) {
                 Set<String> labels = new TreeSet<>();
@@ -104,7 +106,8 @@ final class MonitoringIT {
                 .forEach(row -> listed.add(row.group(1) + " " + row.group(2) + " ["
                         + row.group(3).replace("`", "").strip() + "]"));
         assertThat(listed).isEqualTo(exported);
-        promtool(scrape.text(), "check", "metrics");
+        // Some of Micrometer's names for the JVM break Prometheus' conventions.
+        promtool(scrape.ownText(), "check", "metrics");
     }
 
     @Test

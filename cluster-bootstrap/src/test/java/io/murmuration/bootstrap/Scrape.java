@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A response of {@code /metrics}. A selector is a name without its prefix, followed by labels as {@code name=value},
- * separated by spaces.
+ * A response of {@code /metrics}. Its samples leave out those of the JVM. A selector is a name without its prefix,
+ * followed by labels as {@code name=value}, separated by spaces.
  */
 final class Scrape {
     private static final Pattern SAMPLE = Pattern.compile("murmuration_(\\w+)\\{(.*)} (\\S+)");
@@ -24,9 +24,14 @@ final class Scrape {
     Scrape(String text) {
         this.text = text;
         this.samples = text.lines()
-                .filter(line -> !line.startsWith("#"))
+                .filter(line -> line.startsWith("murmuration"))
                 .map(Scrape::parse)
                 .toList();
+    }
+
+    /** The lines of Murmuration's own metrics, with their comments. */
+    String ownText() {
+        return text.replaceAll("(?m)^(?!(# \\w+ )?murmuration).*\\n", "");
     }
 
     private static Sample parse(String line) {
