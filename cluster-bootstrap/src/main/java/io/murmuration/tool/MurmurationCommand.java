@@ -38,6 +38,7 @@ import picocli.CommandLine.Spec;
             TransferCommand.class,
             SnapshotCommand.class,
             DrainCommand.class,
+            OkToStopCommand.class,
             VerifyCommand.class,
             ReseedCommand.class,
             DismissCommand.class,

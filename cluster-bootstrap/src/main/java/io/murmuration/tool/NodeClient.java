@@ -154,11 +154,18 @@ final class NodeClient {
         } catch (TimeoutException late) {
             return Optional.empty();
         } catch (ExecutionException failed) {
-            throw unreachable(describe(failed));
+            CommandException failure = unreachable(describe(failed));
+            failure.initCause(failed.getCause());
+            throw failure;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw unreachable("interrupted");
         }
+    }
+
+    /** Whether the connection was refused or the host is unknown. After any other failure, a node may be running. */
+    static boolean couldNotConnect(CommandException failure) {
+        return failure.getCause() instanceof ConnectException;
     }
 
     /** The JDK's client wraps its failures several times, and many have no message. */

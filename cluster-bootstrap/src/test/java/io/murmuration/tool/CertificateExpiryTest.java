@@ -86,6 +86,7 @@ final class CertificateExpiryTest {
             CommandRun expired = explain("--json").exits(1);
             assertThat(expired.json().findValuesAsText("kind")).containsExactly("CERTIFICATE_EXPIRED");
             assertThat(expired.json().path("healthy").asBoolean()).isFalse();
+            assertThat(run("ok-to-stop", "n1").exits(1).out()).contains("chain of n1 has expired");
         }
         assertThatThrownBy(() -> start(own))
                 .isInstanceOf(NodeStartException.class)
@@ -102,6 +103,7 @@ final class CertificateExpiryTest {
             assertThat(explain("--wait").exits(0).out())
                     .contains("CERTIFICATE_EXPIRED: The TLS certificate " + own.ca() + " (CN=former", "or remove it");
             assertThat(gauge("expiring", "CN=former")).containsExactly(1.0);
+            run("ok-to-stop", "n1").exits(0);
 
             TestAuthority.trust(own.ca(), root);
 
@@ -127,9 +129,13 @@ final class CertificateExpiryTest {
     }
 
     private CommandRun explain(String... more) throws IOException {
+        return run("explain", more);
+    }
+
+    private CommandRun run(String command, String... more) throws IOException {
         Path token = Files.writeString(directory.resolve("token"), TOKEN);
         List<Object> arguments =
-                new ArrayList<>(List.of("explain", "--url", url, "--tls-ca", clientCa(), "--token-file", token));
+                new ArrayList<>(List.of(command, "--url", url, "--tls-ca", clientCa(), "--token-file", token));
         arguments.addAll(List.of(more));
         return CommandRun.of(arguments.toArray());
     }

@@ -162,7 +162,7 @@ final class LocalNode {
                     .putNull("about")
                     .put("sentence", warning.sentence());
         }
-        return tls.hasExpiredChain() ? report.put("healthy", false) : report;
+        return tls.hasExpiredChain() ? report.put("healthy", false).put("chainExpired", true) : report;
     }
 
     /** Why {@code /ready} fails although no replica reports a problem, or null. */
