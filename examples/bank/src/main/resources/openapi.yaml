@@ -502,7 +502,7 @@ components:
       type: string
       description: |
         Letters and digits of any script, hyphens and underscores. An id that is not ASCII is normalized to NFC and stored as
-        "xu--" and its Punycode, which must not exceed 64 characters either. Requests may use both forms.
+        "xu--", its Punycode and a checksum, which must not exceed 64 characters either. Requests may use both forms.
       minLength: 1
       maxLength: 64
     Amount:

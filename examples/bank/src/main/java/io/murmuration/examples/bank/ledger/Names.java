@@ -1,12 +1,15 @@
 package io.murmuration.examples.bank.ledger;
 
+import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32;
 
 /**
  * Converts between the ids that people write, in any script, and the ASCII ids that the ledger stores. An ASCII id is
- * stored as it is, and any other as {@code xu--} and the Punycode of its NFC form. That is a stored format.
+ * stored as it is, and any other as {@code xu--}, the Punycode of its NFC form, and a checksum. That is a stored
+ * format. The checksum keeps an ASCII id such as {@code xu--min}, which happens to be Punycode, from being decoded.
  *
  * <p>No command or fold uses this class. So every release can apply every command, and replicas agree whichever version
  * of Unicode their JDKs implement.
@@ -23,6 +26,8 @@ public enum Names {
             "1 to 128 printable ASCII characters, or fewer with letters and digits of other scripts");
 
     private static final String PREFIX = "xu--";
+    private static final int CHECKSUM_DIGITS = 4;
+    private static final int CHECKSUMS = 36 * 36 * 36 * 36;
 
     /** Bounds the work for any input. No valid id is longer, even if it is decomposed. */
     private static final int LENGTH_MAX = 4 * BankCommand.PAYMENT_ID_MAX;
@@ -64,13 +69,25 @@ public enum Names {
     /** {@return the form in which the ledger stores a valid id} */
     public static String stored(String id) {
         String normalized = Normalizer.normalize(id, Normalizer.Form.NFC);
-        return isAscii(normalized) ? normalized : PREFIX + Punycode.encode(normalized);
+        if (isAscii(normalized)) {
+            return normalized;
+        }
+        String encoded = Punycode.encode(normalized);
+        CRC32 crc = new CRC32();
+        crc.update(encoded.getBytes(StandardCharsets.US_ASCII));
+        // The added digit keeps the leading zeros.
+        return PREFIX
+                + encoded
+                + Long.toString(CHECKSUMS + crc.getValue() % CHECKSUMS, 36).substring(1);
     }
 
     /** {@return the form in which people read a valid id, which is equal for all ways to write that id} */
     public String shown(String id) {
         String stored = stored(id);
-        String decoded = stored.startsWith(PREFIX) ? Punycode.decode(stored.substring(PREFIX.length())) : null;
+        int end = stored.length() - CHECKSUM_DIGITS;
+        String decoded = stored.startsWith(PREFIX) && end > PREFIX.length()
+                ? Punycode.decode(stored.substring(PREFIX.length(), end))
+                : null;
         return decoded != null && isValid(decoded) && stored(decoded).equals(stored) ? decoded : stored;
     }
 

@@ -244,7 +244,7 @@ class LoadCommandTest {
 
         assertThat(load()).isZero();
 
-        assertThat(keys).containsExactly("xu--2-9fa");
+        assertThat(keys).containsExactly("xu--2-9farlrc");
     }
 
     @Test
