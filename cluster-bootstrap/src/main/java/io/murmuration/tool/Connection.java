@@ -34,9 +34,11 @@ final class Connection {
 
     @Option(
             names = "--discover",
-            description = "Ask the first node in --url that answers for all other members, and use them as if they were"
-                    + " listed. They receive the credentials too.")
-    private boolean discover;
+            negatable = true,
+            description = "Ask the nodes in --url for all other members, and use them as if they were listed. They"
+                    + " receive the credentials too. By default, only the backup of a sharded service does so, if it"
+                    + " needs them.")
+    private @Nullable Boolean discover;
 
     @Option(
             names = "--token-file",
@@ -62,15 +64,25 @@ final class Connection {
     private List<NodeClient> listed = List.of();
 
     boolean discovers() {
-        return discover;
+        return discover != null && discover;
+    }
+
+    /** Whether a command that cannot succeed with the listed nodes may look for the others. */
+    boolean discoversIfNeeded() {
+        return discover == null;
     }
 
     /** One client for each node; at least one. With {@code --discover}, each call asks for the nodes again. */
     List<NodeClient> open() {
+        return discovers() ? new MemberDiscovery(listed()).all() : listed();
+    }
+
+    /** One client for each URL, in order; at least one. */
+    List<NodeClient> listed() {
         if (listed.isEmpty()) {
             listed = connect();
         }
-        return discover ? RemoteCommand.firstAnswer(listed, MemberDiscovery::from) : listed;
+        return listed;
     }
 
     private List<NodeClient> connect() {

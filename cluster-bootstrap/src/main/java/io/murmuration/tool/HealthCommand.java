@@ -67,7 +67,7 @@ abstract class HealthCommand extends RemoteCommand {
     private List<NodeClient> awaitNodes() {
         while (true) {
             try {
-                return connection.open();
+                return connection.discovers() ? discover() : connection.listed();
             } catch (CommandException failure) {
                 if (isFinal(failure) || !wait || elapsed().plus(RETRY).compareTo(timeout()) >= 0) {
                     throw failure;
@@ -75,6 +75,22 @@ abstract class HealthCommand extends RemoteCommand {
                 progress("Waiting: " + failure.getMessage());
                 pause(RETRY);
             }
+        }
+    }
+
+    private List<NodeClient> discover() {
+        MemberDiscovery discovery = new MemberDiscovery(connection.listed());
+        return group().map(discovery::membersOf).orElseGet(discovery::known);
+    }
+
+    /** The verdict on one URL is about that node, because scripts rely on it. A person may have wanted all. */
+    private void hintAtOtherMembers(List<ObjectNode> reports) {
+        boolean alone = reports.get(0)
+                .path("groups")
+                .valueStream()
+                .allMatch(group -> group.path("members").size() < 2);
+        if (reports.size() == 1 && !alone && !wait && connection.discoversIfNeeded()) {
+            output.hint("This is only " + reports.get(0).path("node").asText() + ". Add --discover for all members.");
         }
     }
 
@@ -99,6 +115,7 @@ abstract class HealthCommand extends RemoteCommand {
     }
 
     private void document(List<ObjectNode> reports, List<String> conflicts, boolean healthy) {
+        hintAtOtherMembers(reports);
         ObjectNode json = Output.object().put("healthy", healthy);
         conflicts.forEach(json.putArray("conflicts")::add);
         json.putArray("nodes").addAll(reports);

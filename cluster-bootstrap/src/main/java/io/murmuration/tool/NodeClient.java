@@ -42,6 +42,9 @@ final class NodeClient {
     /** Why no request is sent, or null. */
     private final @Nullable String unusable;
 
+    /** The node that must be found at the URL before credentials go there, or null. */
+    private volatile @Nullable String expected;
+
     NodeClient(HttpClient http, URI url, @Nullable String token) {
         this(http, url, token, null);
     }
@@ -53,9 +56,14 @@ final class NodeClient {
         this.token = token;
     }
 
-    /** A client for another node, with the same credentials. */
-    NodeClient at(URI other) {
-        return new NodeClient(http, other, token);
+    /**
+     * A client with the same credentials, for a URL that a node has announced. Seen from here, another host may have
+     * that address. TLS rules that out; without it, the host must first give the member's name, which needs no token.
+     */
+    NodeClient member(String name, URI announced) {
+        NodeClient client = new NodeClient(http, announced, token);
+        client.expected = announced.getScheme().equals("http") ? name : null;
+        return client;
     }
 
     /** Stands for a member without a usable URL, so that commands report it as unreachable instead of omitting it. */
@@ -107,8 +115,21 @@ final class NodeClient {
         if (unusable != null) {
             throw unreachable(unusable);
         }
+        requireExpectedNode();
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + "/murmuration/" + path));
         return token == null ? request : request.header("Authorization", "Bearer " + token);
+    }
+
+    private void requireExpectedNode() {
+        String name = expected;
+        if (name != null) {
+            ObjectNode found = new NodeClient(http, url, null).get("services", RemoteCommand.STATUS_TIMEOUT);
+            if (!found.path("node").asText().equals(name)) {
+                throw unreachable(
+                        name + " announces this URL, but another node answers there; list the nodes in --url");
+            }
+            expected = null;
+        }
     }
 
     private HttpRequest postRequest(String path, ObjectNode body) {

@@ -67,6 +67,13 @@ final class Output {
         spec.commandLine().getErr().flush();
     }
 
+    /** Prints advice for a person to standard error. Does nothing with {@code --json}. */
+    void hint(String text) {
+        if (!json) {
+            progress(text);
+        }
+    }
+
     /** Jackson escapes only ASCII control characters. The others occur only in strings, so they can be replaced. */
     static String printable(JsonNode document) {
         return String.join(

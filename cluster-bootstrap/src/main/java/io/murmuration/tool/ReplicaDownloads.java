@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Downloads groups from the listed nodes that have healthy replicas of them, and follows replicas that move. It
- * contacts no other address, because each request carries the operator's credentials. Thread-safe.
+ * Downloads groups from the given nodes that have healthy replicas of them, and follows replicas that move. It contacts
+ * no other address, because each request carries the operator's credentials. Thread-safe.
  */
 final class ReplicaDownloads {
     /** How long a group may fail. Deliveries are paused meanwhile, so this is far below the command's timeout. */
@@ -175,7 +175,7 @@ final class ReplicaDownloads {
                     ExitCodes.PROBLEM,
                     "unavailable",
                     "None of the listed nodes has a healthy replica of " + group + "." + failures()
-                            + " List all nodes in --url, and check them with murmuration explain.");
+                            + " List all nodes in --url or add --discover, and check them with murmuration explain.");
         }
         CommandException all = RemoteCommand.combined(failures);
         return new CommandException(

@@ -28,6 +28,7 @@ final class DiscoverIT {
             assertThat(urls(nodes.run("n2", "status --discover --wait --json").exits(0)))
                     .isEqualTo(nodes.url("n2,n1,n3"));
             assertThat(urls(nodes.run("n2", "status --wait --json").exits(0))).isEqualTo(nodes.url("n2"));
+            assertThat(nodes.run("n2", "status").err()).contains("only n2", "--discover");
             assertThat(nodes.run("n2", "snapshot --discover").exits(2).err()).contains("acts on one node");
 
             nodes.stop("n3");
@@ -54,7 +55,11 @@ final class DiscoverIT {
 
             assertThat(urls(nodes.run("n2", "status --discover --wait --json").exits(0)))
                     .isEqualTo(nodes.url("n2,n1"));
-            nodes.run("n2", "backup --discover --out", root.resolve("backup")).exits(0);
+            for (String group : List.of("s-0-of-2", "s-1-of-2")) {
+                nodes.run("n2", "status --discover --wait --timeout 50s --group", group)
+                        .exits(0);
+            }
+            nodes.run("n2", "backup --out", root.resolve("backup")).exits(0);
 
             CommandRun.of("check-backup", root.resolve("backup")).exits(0);
         }
