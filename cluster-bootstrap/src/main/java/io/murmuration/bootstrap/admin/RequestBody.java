@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.murmuration.Membership;
+import io.murmuration.core.model.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,6 +150,6 @@ final class RequestBody {
 
     @Override
     public String toString() {
-        return fields.toString();
+        return Printable.of(fields.toString());
     }
 }

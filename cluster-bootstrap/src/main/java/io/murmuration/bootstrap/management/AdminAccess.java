@@ -3,6 +3,7 @@ package io.murmuration.bootstrap.management;
 import com.typesafe.config.Config;
 import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
+import io.murmuration.core.model.Printable;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -202,7 +203,7 @@ public final class AdminAccess {
             return Optional.empty();
         }
         try {
-            String subject = session.getPeerPrincipal().getName().replaceAll("\\p{Cc}", "?");
+            String subject = Printable.of(session.getPeerPrincipal().getName());
             return Optional.of(new Caller("certificate:\"" + subject + "\"", admin));
         } catch (SSLPeerUnverifiedException anonymous) {
             return Optional.empty();

@@ -27,6 +27,7 @@ final class TokensFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(TokensFile.class);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@-]{1,64}");
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
     private static final int BYTES_MAX = 64 * 1024;
     /** Also keeps the first characters of a half-written line from being a token. */
     private static final int TOKEN_LENGTH_MIN = 16;
@@ -73,6 +74,10 @@ final class TokensFile {
     }
 
     private Content read() {
+        // A pipe would be empty from the second lookup on, or block it.
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            return new Content(Map.of(), List.of("it is not a regular file, so it cannot be read again and again"));
+        }
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             return bytes.length > BYTES_MAX
@@ -88,7 +93,7 @@ final class TokensFile {
         Map<String, Integer> firstLines = new HashMap<>();
         List<String> problems = new ArrayList<>();
         for (int number = 1; number <= lines.size(); number++) {
-            String line = lines.get(number - 1).strip();
+            String line = lines.get(number - 1).replace(BYTE_ORDER_MARK, "").strip();
             if (line.isEmpty() || line.startsWith("#")) {
                 continue;
             }

@@ -228,6 +228,11 @@ public final class ManagementAccessTest {
     @SuppressWarnings("try") // The node is used through its port.
     void tokensFromAFileChangeWithoutARestart() throws Exception {
         Path file = tokensFile();
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        Logger logger = (Logger) LoggerFactory.getLogger("io.murmuration.bootstrap");
+        logger.addAppender(log);
         try (MurmurationNode node = start(List.of(), "--tokens-file", file.toString())) {
             assertThat(get(plain, "/write", "Bearer " + ALICE).body()).isEqualTo("written");
             assertRefused(get(plain, "/write", "Bearer " + READER), 403, "read-only");
@@ -238,6 +243,15 @@ public final class ManagementAccessTest {
             assertRefused(get(plain, "/write", "Bearer " + ALICE), 401, "is wrong");
             assertThat(post(plain, "/murmuration/undrain", "Bearer " + READER).statusCode())
                     .isEqualTo(200);
+
+            HttpRequest twoLines = request("/murmuration/undrain")
+                    .headers("Content-Type", "application/json", "Authorization", "Bearer " + READER)
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"a\u2028b\": 1}"))
+                    .build();
+            plain.send(twoLines, HttpResponse.BodyHandlers.discarding());
+            assertThat(log.list.toString()).contains("body={\"a\\u2028b\":1} by=token:bob from=127.0.0.1");
+        } finally {
+            logger.detachAppender(log);
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +21,7 @@ final class TokensFileTest {
 
     @Test
     void aMistakeInTheFileNeverKeepsARevokedToken() throws IOException {
-        Path file = write("# comment\r\n\r\n alice\tadmin  " + FIRST + "\r\nbob read-only " + SECOND);
+        Path file = write("\uFEFF# comment\r\n\r\n alice\tadmin  " + FIRST + "\r\nbob read-only " + SECOND);
         TokensFile tokens = new TokensFile(file);
         assertThat(tokens.find(FIRST)).hasValue(new Caller("token:alice", true));
         assertThat(tokens.find(SECOND)).hasValue(new Caller("token:bob", false));
@@ -37,6 +38,20 @@ final class TokensFileTest {
         assertThat(tokens.find(SECOND)).isPresent();
         Files.delete(file);
         assertThat(tokens.find(SECOND)).isEmpty();
+    }
+
+    @Test
+    void aFileThatIsBeingWrittenAdmitsNoShortTokenAndRecovers() throws IOException {
+        String line = "bob admin " + SECOND;
+        TokensFile tokens = new TokensFile(write(""));
+
+        for (int length = 0; length < line.length(); length++) {
+            write(line.substring(0, length));
+            assertThat(Stream.of("", "admin", SECOND.substring(0, 15), SECOND))
+                    .allMatch(token -> tokens.find(token).isEmpty());
+        }
+        write(line);
+        assertThat(tokens.find(SECOND)).isPresent();
     }
 
     @ParameterizedTest
@@ -58,7 +73,7 @@ final class TokensFileTest {
     }
 
     @Test
-    void refusesAFileThatIsMissingOrTooLarge() throws IOException {
+    void refusesAFileThatIsMissingTooLargeOrNotRegular() throws IOException {
         Path large = write("#".repeat(70_000));
 
         assertThatIllegalArgumentException()
@@ -67,6 +82,9 @@ final class TokensFileTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new TokensFile(directory.resolve("missing")))
                 .withMessageContaining("cannot be read");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new TokensFile(directory))
+                .withMessageContaining("not a regular file");
     }
 
     private Path write(String text) throws IOException {
