@@ -70,6 +70,7 @@ record Credentials(Path file, List<X509Certificate> chain, PrivateKey key, List<
 
     /** Throws unless a node with the same CA file would accept this certificate from a server and from a client. */
     void requireValidForNode() {
+        requireCurrent(certificate()); // The JDK skips this if the CA file holds the certificate itself.
         X509Certificate[] presented = chain.toArray(X509Certificate[]::new);
         try {
             X509TrustManager trust = SslContexts.trustManager(authorities);

@@ -147,6 +147,22 @@ final class TlsSettingsTest {
         refused(config(node), "issued by CN=ca, and the CA file has [CN=other]");
     }
 
+    /** A running node asks this of the files that it loaded while they were valid. */
+    @Test
+    void anExpiredCertificateIsInvalidEvenIfItIsItsOwnAuthority() {
+        Identity own = authority.issue(directory, "own", "EC", Instant.now().minusSeconds(60));
+        List<X509Certificate> chain = PemFiles.certificates("certificate", own.certificate());
+        Credentials loaded = new Credentials(
+                own.certificate(),
+                chain,
+                PemFiles.privateKey(own.key(), chain.get(0).getPublicKey()),
+                chain);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(loaded::requireValidForNode)
+                .withMessageContaining("expired at");
+    }
+
     @Test
     void namesAnIntermediateThatIsNotValidNow() {
         Instant past = Instant.now().minusSeconds(60);
