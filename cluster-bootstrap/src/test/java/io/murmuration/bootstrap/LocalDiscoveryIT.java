@@ -88,6 +88,8 @@ final class LocalDiscoveryIT {
                         LOOKUP + "port-name=management",
                         LOOKUP + "required-contact-point-nr=1",
                         LOOKUP + "contact-with-all-contact-points=off",
+                        // With those two, a later node would form its own cluster if the first one answered late.
+                        "-Dpekko.management.cluster.bootstrap.new-cluster-enabled=" + replicas.isEmpty(),
                         "-Dpekko.remote.artery.canonical.hostname=127.0.0.1",
                         "-Dpekko.remote.artery.canonical.port=0",
                         "-Dpekko.management.http.port=" + port));
