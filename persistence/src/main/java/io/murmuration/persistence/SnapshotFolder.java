@@ -257,7 +257,13 @@ final class SnapshotFolder {
     /** Returns whether the snapshot was known, so that only one of two concurrent deletions deletes the file. */
     private synchronized boolean forget(String persistenceId, long sequenceNr) {
         NavigableMap<Long, Long> known = timestamps.get(persistenceId);
-        return known != null && known.remove(sequenceNr) != null;
+        if (known == null || known.remove(sequenceNr) == null) {
+            return false;
+        }
+        if (known.isEmpty()) {
+            timestamps.remove(persistenceId);
+        }
+        return true;
     }
 
     /** The sequence numbers of a range from the newest to the oldest. */

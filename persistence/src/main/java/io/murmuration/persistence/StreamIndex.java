@@ -6,16 +6,18 @@ import java.util.function.LongConsumer;
 /**
  * Indexes the locations of one persistence id's records.
  *
- * <p>It holds no record content, and takes 20 bytes per record, or up to 40 just after its arrays have grown. Every
- * indexed record is durable. Only the writer thread changes it; any thread may read it.
+ * <p>It holds no record content, and takes 20 bytes per record, up to 40 just after its arrays have grown, and up to 80
+ * after a deletion. Every indexed record is durable. Only the writer thread changes it; any thread may read it.
  */
 final class StreamIndex {
 
+    private static final int CAPACITY_MIN = 16;
+
     private final int id;
     private final String persistenceId;
-    private long[] lasts = new long[16];
-    private long[] places = new long[16];
-    private int[] sizes = new int[16];
+    private long[] lasts = new long[CAPACITY_MIN];
+    private long[] places = new long[CAPACITY_MIN];
+    private int[] sizes = new int[CAPACITY_MIN];
     private int from;
     private int to;
     private long highest;
@@ -83,19 +85,7 @@ final class StreamIndex {
     /** Appends a record whose last event has this sequence number. */
     synchronized void add(long last, long place, int bytes) {
         if (to == lasts.length) {
-            int live = to - from;
-            int capacity = live > lasts.length / 2 ? lasts.length * 2 : lasts.length;
-            long[] newLasts = new long[capacity];
-            long[] newPlaces = new long[capacity];
-            int[] newSizes = new int[capacity];
-            System.arraycopy(lasts, from, newLasts, 0, live);
-            System.arraycopy(places, from, newPlaces, 0, live);
-            System.arraycopy(sizes, from, newSizes, 0, live);
-            lasts = newLasts;
-            places = newPlaces;
-            sizes = newSizes;
-            from = 0;
-            to = live;
+            resize(to - from > lasts.length / 2 ? lasts.length * 2 : lasts.length);
         }
         lasts[to] = last;
         places[to] = place;
@@ -103,9 +93,18 @@ final class StreamIndex {
         raiseHighest(last);
     }
 
+    /** Moves the live records to the start of new arrays. */
+    private void resize(int capacity) {
+        lasts = Arrays.copyOfRange(lasts, from, from + capacity);
+        places = Arrays.copyOfRange(places, from, from + capacity);
+        sizes = Arrays.copyOfRange(sizes, from, from + capacity);
+        to -= from;
+        from = 0;
+    }
+
     /** Merges in the places of copies. Each copy replaces its original. */
     synchronized void merge(CopiedPlaces copies, Change lost, Change gained) {
-        int capacity = Math.max(16, to - from + copies.size());
+        int capacity = Math.max(CAPACITY_MIN, to - from + copies.size());
         StreamIndex merged = new StreamIndex(id, persistenceId);
         merged.lasts = new long[capacity];
         merged.places = new long[capacity];
@@ -148,6 +147,11 @@ final class StreamIndex {
         deletedTo = Math.max(deletedTo, sequenceNr);
         for (; from < to && lasts[from] <= deletedTo; from++) {
             freed.of(segmentOf(places[from]), sizes[from]);
+        }
+        // The index of a stopped or deleted group stays, and would keep the size of the longest log that it had.
+        int needed = Math.max(CAPACITY_MIN, 2 * (to - from));
+        if (lasts.length > 2 * needed) {
+            resize(needed);
         }
     }
 

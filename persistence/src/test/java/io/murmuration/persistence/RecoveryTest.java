@@ -50,6 +50,22 @@ final class RecoveryTest {
     }
 
     @Test
+    void theIndexShrinksWhenItsRecordsAreDeleted() {
+        StreamIndex index = new StreamIndex(1, "a");
+        for (int i = 1; i <= 100_000; i++) {
+            index.add(i, StreamIndex.place(1, i), i);
+        }
+
+        index.deleteTo(99_998, (segment, bytes) -> {});
+        index.add(100_001, StreamIndex.place(2, 0), 1);
+
+        assertThat(index.indexBytes()).isLessThanOrEqualTo(20 * 16);
+        assertThat(index.liveBytes()).isEqualTo(200_000);
+        assertThat(index.places(1, Long.MAX_VALUE))
+                .containsExactly(StreamIndex.place(1, 99_999), StreamIndex.place(1, 100_000), StreamIndex.place(2, 0));
+    }
+
+    @Test
     void theIndexTakesTwentyBytesPerRecordAndDoesNotGrowBehindDeletions() {
         StreamIndex growing = new StreamIndex(1, "a");
         for (int i = 1; i <= 1_000_000; i++) {
