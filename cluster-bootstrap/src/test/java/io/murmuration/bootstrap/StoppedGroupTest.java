@@ -10,13 +10,19 @@ import io.murmuration.Group;
 import io.murmuration.GroupClient;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
-import io.murmuration.actor.codec.GroupCodec;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.ShardedService;
+import io.murmuration.sharding.Sharding;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A stopped group leaves nothing behind, and its name can be used again. */
 final class StoppedGroupTest {
+    private static final int ROUNDS = 3;
+    private static final String INDEX = "io.murmuration.persistence.StreamIndex";
+
+    /** The rows of a class histogram for this project's classes, meters, Jackson's mappers and actors. */
+    private static final Pattern COUNTED =
+            Pattern.compile("(\\d+) +\\d+ +(io\\.murmuration\\.\\S+|\\S+\\.(Meter\\$Id|\\w+Mapper|ActorCell)\\b)");
+
     private LocalNodes nodes;
 
     @BeforeEach
@@ -59,32 +72,60 @@ final class StoppedGroupTest {
         });
     }
 
+    /** Counts objects, because the used heap includes garbage that even a full collection may leave in place. */
     @Test
-    void leavesNoCodecAlthoughNoOtherGroupStarts() throws JMException {
-        MurmurationNode node = nodes.start("n1", "n1");
-        long before = codecs();
+    void leavesOnlyItsJournalIndexWhetherItWasStoppedDeletedOrSharded() throws JMException {
+        MurmurationNode node = nodes.start("n1", "n1", "-Dmurmuration.election-timeout=200ms");
+        nodes.start("n2", "n1"); // Artery would keep the messages for a configured node that is down.
+        churn(node, "first");
+        await().atMost(LONG).until(() -> !node.system().printTree().contains("first"));
+        Map<String, Long> before = instances();
+        assertThat(before).containsKey(INDEX);
 
-        for (int number = 0; number < 10; number++) {
-            add(node.start(nodes.counter("g" + number)));
-            result(Murmuration.get(node.system()).stop("g" + number));
+        for (int round = 0; round < ROUNDS; round++) {
+            churn(node, "churn" + round);
         }
 
-        await().atMost(LONG).pollInterval(Duration.ofSeconds(1)).until(() -> codecs() <= before);
+        await().atMost(LONG).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+            scrape();
+            Map<String, Long> grown = instances();
+            grown.entrySet().removeIf(type -> type.getValue() - before.getOrDefault(type.getKey(), 0L) < ROUNDS);
+            // The pools add threads under load, whatever the number of groups.
+            assertThat(grown.keySet()).allMatch(type -> type.equals(INDEX) || type.contains(".actor.dispatch."));
+        });
     }
 
-    /** Counts the instances that survive a full collection. */
-    private static long codecs() throws JMException {
+    private void churn(MurmurationNode node, String name) {
+        Replica<Long> stopped = node.start(nodes.counter(name + "-stopped"));
+        Replica<Long> deleted = node.start(nodes.counter(name + "-deleted"));
+        ShardedService service = node.start(
+                ShardedGroup.of(name, nodes.counter(name).machine(), LocalNodes.Change.class, change -> "key", 1, 1));
+        Stream.of(stopped, deleted, service).forEach(LocalNodes::add);
+        result(deleted.snapshot(LONG));
+        scrape();
+        result(Murmuration.get(node.system()).stop(stopped.group()));
+        result(deleted.deleteGroup(LONG));
+        result(Sharding.get(node.system()).stop(name));
+    }
+
+    private void scrape() {
+        assertThat(MetricsNodes.get(nodes.managementPort(), "/metrics").statusCode())
+                .isEqualTo(200);
+    }
+
+    /** Counts the instances that survive a full collection, by class. */
+    private static Map<String, Long> instances() throws JMException {
         String histogram = (String) ManagementFactory.getPlatformMBeanServer()
                 .invoke(
                         new ObjectName("com.sun.management:type=DiagnosticCommand"),
                         "gcClassHistogram",
                         new Object[] {null},
                         new String[] {String[].class.getName()});
-        return histogram
-                .lines()
-                .filter(line -> line.endsWith(" " + GroupCodec.class.getName()))
-                .mapToLong(line -> Long.parseLong(line.strip().split(" +", -1)[1]))
-                .sum();
+        Map<String, Long> counts = new TreeMap<>();
+        COUNTED.matcher(histogram)
+                .results()
+                .forEach(row -> counts.merge(row.group(2), Long.valueOf(row.group(1)), Long::sum));
+        return counts;
     }
 
     /** Both members are needed for a quorum, so the command proves that messages reach the restarted one. */

@@ -56,6 +56,7 @@ public final class ServiceNode {
     private final NamesakeGuard namesake;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<String> refused = new CompletableFuture<>();
+    private final CompletableFuture<Void> stopping = new CompletableFuture<>();
     private volatile boolean avoidsLeadership;
     private volatile boolean resumed;
     private volatile boolean reported;
@@ -90,7 +91,12 @@ public final class ServiceNode {
 
     /** Resumes the stored replicas and then runs the agent, both in the background. */
     public void start() {
-        var unused = context.terminated().whenComplete((done, failed) -> halt());
+        // Unlike a callback on the node's future, anyOf lets go of a service that stops first.
+        var unused = CompletableFuture.anyOf(context.terminated(), stopping).whenComplete((done, failed) -> {
+            if (!stopping.isDone()) {
+                var unusedEnd = halt();
+            }
+        });
         rounds.start();
     }
 
@@ -367,6 +373,7 @@ public final class ServiceNode {
      * agent reports them as lost.
      */
     public CompletionStage<Void> stop() {
+        stopping.complete(null);
         return halt().thenCompose(ended -> leave())
                 .thenCompose(left -> group.slot(PlacementMap.PLACEMENT).close(stoppedMessage()));
     }
