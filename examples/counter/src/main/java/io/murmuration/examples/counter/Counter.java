@@ -1,9 +1,9 @@
+// sample counter begins
 package io.murmuration.examples.counter;
 
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 
-// sample counter begins
 public final class Counter {
     public sealed interface Change extends Command<Long> permits Add, Reset {}
 

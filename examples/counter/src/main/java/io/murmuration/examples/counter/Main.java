@@ -1,3 +1,4 @@
+// sample main begins
 package io.murmuration.examples.counter;
 
 import io.murmuration.Group;
@@ -36,3 +37,4 @@ public final class Main {
         return node.start(Group.of("counter", Counter.machine()));
     }
 }
+// sample main ends
