@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 
-/** Runs the guide's samples of timers, effects, idempotency keys and rejections on a real single-node group. */
+/** Runs small services with timers, effects, idempotency keys and rejections on a real single-node group. */
 class ServiceSamplesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -90,7 +90,6 @@ class ServiceSamplesTest {
     }
 
     static StateMachine<String> orders() {
-        // sample emit begins
         return StateMachine.startingFrom("")
                 .emitting(Charge.class)
                 .rejectingOnException() // or a null in a command would stop the group
@@ -102,7 +101,6 @@ class ServiceSamplesTest {
                 })
                 .on(Charged.class, (receipts, charged, meta) -> Applied.of(receipts + charged.receipt()))
                 .covering(OrderCommand.class);
-        // sample emit ends
     }
 
     static Group<String> orders(String name, Payments payments) {
@@ -118,12 +116,10 @@ class ServiceSamplesTest {
     record Divide(long by) implements Command<Long> {}
 
     static StateMachine<Long> dividing() {
-        // sample policy begins
         return StateMachine.startingFrom(1_000L)
                 .rejectingOnException()
                 .fold(Divide.class, (value, divide) -> value / divide.by()) // rejects a division by zero
                 .covering(Divide.class);
-        // sample policy ends
     }
 
     private static Config config() {
@@ -241,9 +237,7 @@ class ServiceSamplesTest {
         Replica<Long> replica = start(group);
         String requestId = "request-1";
 
-        // sample key begins
         CompletionStage<Long> reply = replica.ask(requestId, new Divide(2)); // safe to repeat, on any node
-        // sample key ends
         assertThat(result(reply)).isEqualTo(500);
         Replica<Long> restarted = restart(group);
 

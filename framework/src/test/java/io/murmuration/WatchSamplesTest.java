@@ -147,12 +147,10 @@ class WatchSamplesTest {
         Replica<Long> counter = start("newest");
         Queue<String> leaders = new ConcurrentLinkedQueue<>();
 
-        // sample newest begins
         counter.watchStates().runForeach(count -> seen.add(count.value()), system);
         counter.watchGroup()
                 .map(change -> change.leader() == null ? "nobody leads" : change.leader() + " leads")
                 .runForeach(leaders::add, system);
-        // sample newest ends
 
         ask(counter, new Add(5));
         Awaitility.await().atMost(PATIENCE).until(() -> seen.contains(5L) && leaders.contains("n1 leads"));

@@ -28,7 +28,7 @@ record Tally(Map<String, Long> counts) {
 
     // sample queries begins
     /** All queries of a tally. */
-    sealed interface Question permits CountOf, Broken, Sheet {}
+    sealed interface Question {}
 
     /** The number of additions from an origin. */
     record CountOf(String origin) implements Question, Query<Long> {}
@@ -40,22 +40,22 @@ record Tally(Map<String, Long> counts) {
     /** A query whose reply has the given length, up to a million characters. */
     record Sheet(int characters) implements Question, Query<String> {}
 
-    // sample answering begins
     static StateMachine<Tally> machine() {
-        return StateMachine.startingFrom(new Tally(Map.of()))
+        StateMachine.Builder<Tally> builder = StateMachine.startingFrom(new Tally(Map.of()))
                 .on(Add.class, (tally, add, meta) -> {
                     Map<String, Long> next = new TreeMap<>(tally.counts);
                     long count = next.merge(add.origin(), 1L, Long::sum);
                     return Applied.of(new Tally(next), count);
                 })
-                .answering(CountOf.class, (tally, asked) -> tally.counts.getOrDefault(asked.origin(), 0L))
                 .answering(Sheet.class, (tally, asked) -> "x".repeat(Math.min(asked.characters(), 1_000_000)))
                 .answering(Broken.class, (tally, asked) -> {
                     throw new IllegalStateException(asked.why());
-                })
+                });
+        // sample answering begins
+        return builder.answering(CountOf.class, (tally, asked) -> tally.counts.getOrDefault(asked.origin(), 0L))
                 .covering(Add.class, Question.class); // fails if a type has no function
+        // sample answering ends
     }
-    // sample answering ends
 
     /** The format in which child JVMs print it. */
     @Override

@@ -7,7 +7,7 @@ import io.murmuration.machine.StateMachine;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The state machine of the guide to machine versions. Version 1 rounds the tax, which version 0 truncated. */
+/** The state machine of the guide's machine versions. Version 1 rounds the tax, which version 0 truncated. */
 record Invoices(long taxCents, List<String> upgrades) {
     static final Invoices EMPTY = new Invoices(0, List.of());
 
@@ -25,9 +25,7 @@ record Invoices(long taxCents, List<String> upgrades) {
     /** Replies with the active version. */
     record Version() implements Change<Integer> {}
 
-    // sample upgrade begins
     record Upgrade(int from, int to) implements Change<Void> {}
-    // sample upgrade ends
 
     // sample fold begins
     Applied<Invoices, Long> bill(Bill bill, Meta meta) { // Bill's constructor bounds the cents

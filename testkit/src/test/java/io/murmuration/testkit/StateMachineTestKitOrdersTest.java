@@ -32,7 +32,6 @@ class StateMachineTestKitOrdersTest {
 
     @Test
     void followsAReservationUntilItExpires() {
-        // sample timers begins
         StateMachineTestKit.of(Orders.machine())
                 .when(new Reserve("o1", 3))
                 .thenTimer("o1", Duration.ofMinutes(15), new Expire("o1", 3))
@@ -45,12 +44,10 @@ class StateMachineTestKitOrdersTest {
                 .and()
                 .whenDelivered("o1")
                 .thenUndelivered("o1", new Expired("o1"));
-        // sample timers ends
     }
 
     @Test
     void answersARetryWithTheFirstReply() {
-        // sample keys begins
         StateMachineTestKit.of(Orders.machine())
                 .when("request-1", new Reserve("o1", 3))
                 .thenReply(2)
@@ -64,7 +61,6 @@ class StateMachineTestKitOrdersTest {
                 .and()
                 .when("request-2", new Reserve("o2", 3))
                 .thenRejectedWith(new Shortage(2));
-        // sample keys ends
     }
 
     @Test
