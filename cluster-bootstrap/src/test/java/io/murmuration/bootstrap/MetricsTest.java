@@ -21,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -119,6 +120,21 @@ final class MetricsTest {
         assertThat(scrape.value("snapshot_age_seconds group=a"))
                 .isBetween(ageMin, (System.currentTimeMillis() - before) / 1e3);
         assertThat(scrape.sum("snapshots_total")).isZero();
+    }
+
+    @Test
+    void reportsTheBackupOfAReplicaWithoutOtherSeries() {
+        Replica<Long> replica =
+                nodes.start(1, "n1", "-Dmurmuration.metrics.groups-max=0").start(nodes.group("a"));
+        add(replica);
+
+        replica.backupStored(Instant.now().minusSeconds(3_600));
+
+        Scrape scrape = nodes.await(
+                1,
+                sampled ->
+                        assertThat(sampled.value("backup_age_seconds group=a")).isBetween(3_600.0, 3_700.0));
+        assertThat(scrape.select("* group=a")).hasSize(1);
     }
 
     @Test

@@ -78,6 +78,9 @@ final class GroupGauges {
         sample.findings().stream()
                 .distinct()
                 .forEach(kind -> gauges.add(Metric.REPLICAS_WITH_FINDING, 1, "kind", Metric.label(kind)));
+        // Also for omitted replicas. The next backup may go through another node, so a node's maximum would not do.
+        sample.backupAgeMillis()
+                .ifPresent(age -> gauges.add(Metric.BACKUP_AGE_SECONDS, age / 1e3, "group", sample.group()));
         sample.snapshotAgeMillis().ifPresent(age -> gauges.max(Metric.MAX_SNAPSHOT_AGE_SECONDS, age / 1e3));
         StatusReplies replies = sample.replies();
         if (replies == null || replies.log() == null) {
@@ -105,7 +108,6 @@ final class GroupGauges {
         gauges.add(Metric.ROLE, 1, "group", group, "role", sample.role());
         sample.findings().forEach(kind -> gauges.add(Metric.FINDINGS, 1, "group", group, "kind", Metric.label(kind)));
         sample.snapshotAgeMillis().ifPresent(age -> gauges.add(Metric.SNAPSHOT_AGE_SECONDS, age / 1e3, "group", group));
-        sample.backupAgeMillis().ifPresent(age -> gauges.add(Metric.BACKUP_AGE_SECONDS, age / 1e3, "group", group));
         StatusReplies replies = sample.replies();
         View election = replies == null ? null : replies.election();
         gauges.add(Metric.HAS_LEADER, election == null || election.leader() == null ? 0 : 1, "group", group);
