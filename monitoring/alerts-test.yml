@@ -1,232 +1,523 @@
 # Run with: promtool test rules alerts-test.yml
-# In each test, n1 has the problem and n2 does not.
+# 1x3 stands for four samples, _ for none, and stale for the first failed scrape.
+# MonitoringIT checks the names and labels of all series against running nodes.
 rule_files:
   - alerts.yml
 
 tests:
-  - interval: 1m
+  - name: A lasting condition fires after its time, and a shorter one never
+    interval: 15s
     input_series:
-      - series: 'up{job="murmuration",instance="n1"}'
-        values: 0x60
-      - series: 'up{job="murmuration",instance="n2"}'
-        values: 1x60
-    alert_rule_test:
-      - {alertname: MurmurationNodeDown, eval_time: 0m, exp_alerts: []}
-      - alertname: MurmurationNodeDown
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning}
-            exp_annotations:
-              summary: "n1 cannot be scraped."
-              description: "Check the process, the management port and the certificates."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="no_leader",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="no_leader",job="murmuration",instance="n2"}'
-        values: 0x60
+      - series: 'murmuration_replicas_with_finding{kind="no_leader",node="n1",job="murmuration",instance="n1"}'
+        values: 2x7 0x12
+      - series: 'murmuration_replicas_with_finding{kind="no_leader",node="n2",job="murmuration",instance="n2"}'
+        values: 1x3 0x16
+      - series: 'murmuration_replicas_with_finding{kind="stalled",node="n1",job="murmuration",instance="n1"}'
+        values: 2x7 0x12
+      - series: 'murmuration_replicas_with_finding{kind="stalled",node="n2",job="murmuration",instance="n2"}'
+        values: 1x3 0x16
+      - series: 'murmuration_replicas_with_finding{kind="forked",node="n1",job="murmuration",instance="n1"}'
+        values: 2x7 0x12
+      - series: 'murmuration_replicas_with_finding{kind="forked",node="n2",job="murmuration",instance="n2"}'
+        values: 1x3 0x16
+      - series: 'murmuration_replicas_with_finding{kind="snapshot_failed",node="n1",job="murmuration",instance="n1"}'
+        values: 2x7 0x12
+      - series: 'murmuration_replicas_with_finding{kind="snapshot_failed",node="n2",job="murmuration",instance="n2"}'
+        values: 1x3 0x16
+      - series: 'murmuration_replicas_with_finding{kind="replica_down",node="n1",job="murmuration",instance="n1"}'
+        values: 2x23 0x12
+      - series: 'murmuration_replicas_with_finding{kind="replica_down",node="n2",job="murmuration",instance="n2"}'
+        values: 1x19 0x16
+      - series: 'murmuration_replicas_with_finding{kind="not_applied",node="n1",job="murmuration",instance="n1"}'
+        values: 2x23 0x12
+      - series: 'murmuration_replicas_with_finding{kind="not_applied",node="n2",job="murmuration",instance="n2"}'
+        values: 1x19 0x16
+      - series: 'murmuration_replicas_with_finding{kind="not_answered",node="n1",job="murmuration",instance="n1"}'
+        values: 2x43 0x12
+      - series: 'murmuration_replicas_with_finding{kind="not_answered",node="n2",job="murmuration",instance="n2"}'
+        values: 1x39 0x16
+      - series: 'murmuration_replicas_with_finding{kind="not_a_member",node="n1",job="murmuration",instance="n1"}'
+        values: 2x123 0x12
+      - series: 'murmuration_replicas_with_finding{kind="not_a_member",node="n2",job="murmuration",instance="n2"}'
+        values: 1x119 0x16
     alert_rule_test:
       - {alertname: MurmurationNoLeader, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationNoLeader
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: critical, kind: no_leader}
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: no_leader, severity: critical}
             exp_annotations:
               summary: "2 groups have no leader on n1."
               description: "Check that a majority of the voters is running and reachable. Run murmuration explain on this node."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="not_committed",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="not_committed",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
-      - {alertname: MurmurationNotCommitting, eval_time: 0m, exp_alerts: []}
-      - alertname: MurmurationNotCommitting
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: critical, kind: not_committed}
-            exp_annotations:
-              summary: "2 groups commit nothing on n1."
-              description: "A majority does not acknowledge entries. Run murmuration explain on the leader."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="stalled",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="stalled",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
+      - {alertname: MurmurationNoLeader, eval_time: 4m, exp_alerts: []}
       - {alertname: MurmurationStalled, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationStalled
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: critical, kind: stalled}
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: stalled, severity: critical}
             exp_annotations:
               summary: "2 replicas have stalled on n1."
               description: "Check the disk, and take a thread dump to find a blocked fold."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="forked",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="forked",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
       - {alertname: MurmurationConflictingHistories, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationConflictingHistories
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: critical, kind: forked}
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: forked, severity: critical}
             exp_annotations:
               summary: "2 groups on n1 have members with another history or identity."
               description: "Run murmuration explain on this node. Keep all data directories."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="replica_down",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="replica_down",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
-      - {alertname: MurmurationReplicaDown, eval_time: 4m, exp_alerts: []}
-      - alertname: MurmurationReplicaDown
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: critical, kind: replica_down}
-            exp_annotations:
-              summary: "2 replicas are not participating on n1."
-              description: "Run murmuration explain on this node."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="member_behind",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="member_behind",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
-      - {alertname: MurmurationMemberBehind, eval_time: 4m, exp_alerts: []}
-      - alertname: MurmurationMemberBehind
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: member_behind}
-            exp_annotations:
-              summary: "2 groups on n1 have a member that lags or does not respond."
-              description: "Another failure may cost the majority. Run murmuration explain on this node."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="not_applied",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="not_applied",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
-      - {alertname: MurmurationApplyBehind, eval_time: 4m, exp_alerts: []}
-      - alertname: MurmurationApplyBehind
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: not_applied}
-            exp_annotations:
-              summary: "2 replicas on n1 do not keep up with their committed entries."
-              description: "Look for slow folds or a snapshot download. Run murmuration explain on this node."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="snapshot_failed",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="snapshot_failed",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
       - {alertname: MurmurationSnapshotFailed, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationSnapshotFailed
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: snapshot_failed}
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: snapshot_failed, severity: warning}
             exp_annotations:
               summary: "The last snapshot of 2 replicas on n1 failed."
               description: "Their logs grow until a snapshot succeeds. Run murmuration explain on this node."
+      - {alertname: MurmurationReplicaDown, eval_time: 4m, exp_alerts: []}
+      - alertname: MurmurationReplicaDown
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: replica_down, severity: critical}
+            exp_annotations:
+              summary: "2 replicas are not participating on n1."
+              description: "Run murmuration explain on this node."
+      - {alertname: MurmurationApplyBehind, eval_time: 4m, exp_alerts: []}
+      - alertname: MurmurationApplyBehind
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: not_applied, severity: warning}
+            exp_annotations:
+              summary: "2 replicas on n1 do not keep up with their committed entries."
+              description: "Look for slow folds or a snapshot download. Run murmuration explain on this node."
+      - {alertname: MurmurationCommandsWaiting, eval_time: 9m, exp_alerts: []}
+      - alertname: MurmurationCommandsWaiting
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: not_answered, severity: warning}
+            exp_annotations:
+              summary: "Commands of 2 groups on n1 wait longer than the election timeout."
+              description: "Run murmuration explain on this node."
+      - {alertname: MurmurationNotAMember, eval_time: 29m, exp_alerts: []}
+      - alertname: MurmurationNotAMember
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: not_a_member, severity: warning}
+            exp_annotations:
+              summary: "2 replicas on n1 are not members of their groups."
+              description: "Add the node to those groups, or stop and erase its replicas."
+      - {alertname: MurmurationNotAMember, eval_time: 33m, exp_alerts: []}
 
-  - interval: 1m
+  - name: A finding comes and goes while its cause lasts
+    interval: 15s
     input_series:
-      - series: 'murmuration_replicas_with_finding{kind="members_changing",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="members_changing",job="murmuration",instance="n2"}'
-        values: 0x60
+      # Leaders are elected and step down.
+      - series: 'murmuration_replicas_with_finding{kind="no_leader",node="n1",job="murmuration",instance="n1"}'
+        values: 1 1 0 1 0 1 1 0 1 0 1 1 0 1 0 1 1 0 1 0 1 1 0 1 0 1 1 0 1 0
+      # Each write of the disk takes several seconds.
+      - series: 'murmuration_replicas_with_finding{kind="stalled",node="n1",job="murmuration",instance="n1"}'
+        values: 1 0 0 1 1 0 1 0 0 1 1 0 1 0 0 1 1 0 1 0 0 1 1 0 1 0 0 1 1 0
+      # A slow handler makes room, and the next command takes it.
+      - series: 'murmuration_replicas_with_finding{kind="backlog_full",node="n1",job="murmuration",instance="n1"}'
+        values: 1 0 1 1 0 1 1 1 0 1 0 1 1 0 1 1 1 0 1 0 1 1 0 1 1 1 0 1 0 1 1 0 1 1 1 0
+      # The replica runs for 45 s, fails, and backs off for 30 s.
+      - series: 'murmuration_replicas_with_finding{kind="replica_down",node="n1",job="murmuration",instance="n1"}'
+        values: >-
+          0 0 0 1 1 0 0 0 1 1 0 0 0 1 1 0 0 0 1 1 0 0 0 1 1 0 0 0 1 1 0 0 0 1 1 0 0 0 1 1 0 0 0 1 1 0 0 0 1 1 0 0 0 1
+          1 0 0 0 1 1 0 0 0 1 1
+      # The lag hovers around 1,000 entries.
+      - series: 'murmuration_replicas_with_finding{kind="not_applied",node="n1",job="murmuration",instance="n1"}'
+        values: >-
+          1 1 0 1 0 1 1 0 1 0 1 1 0 1 0 1 1 0 1 0 1 1 0 1 0 1 1 0 1 0 1 1 0 1 0 1 1 0 1 0 1 1 0 1 0 1 1 0 1 0 1 1 0 1
+          0 1 1 0 1 0 1 1 0 1 0
+      # Each requested snapshot clears the finding until it fails too.
+      - series: 'murmuration_replicas_with_finding{kind="snapshot_failed",node="n1",job="murmuration",instance="n1"}'
+        values: 1 1 1 0 1 1 1 0 1 1 1 0 1 1 1 0 1 1 1 0 1 1 1 0 1 1 1 0 1 1 1 0
+      # Each snapshot briefly needs the space of two.
+      - series: 'murmuration_disk_free_bytes{node="n1",job="murmuration",instance="n1"}'
+        values: >-
+          9 9 9 11 9 9 9 11 9 9 9 11 9 9 9 11 9 9 9 11 9 9 9 11 9 9 9 11 9 9 9 11 9 9 9 11 9 9 9 11 9 9 9 11 9 9 9 11
+          9 9 9 11 9 9 9 11 9 9 9 11 9 9 9 11
+      - series: 'murmuration_disk_capacity_bytes{node="n1",job="murmuration",instance="n1"}'
+        values: 100x64
+      - series: 'murmuration_disk_free_bytes{node="n2",job="murmuration",instance="n2"}'
+        values: 11x64
+      - series: 'murmuration_disk_capacity_bytes{node="n2",job="murmuration",instance="n2"}'
+        values: 100x64
+      # Failovers that are minutes apart.
+      - series: 'murmuration_replicas_with_finding{kind="no_leader",node="n2",job="murmuration",instance="n2"}'
+        values: 1 0x7 1 0x7 1 0x12
     alert_rule_test:
+      - alertname: MurmurationNoLeader
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: no_leader, severity: critical}
+            exp_annotations:
+              summary: "1 groups have no leader on n1."
+              description: "Check that a majority of the voters is running and reachable. Run murmuration explain on this node."
+      - alertname: MurmurationStalled
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: stalled, severity: critical}
+            exp_annotations:
+              summary: "1 replicas have stalled on n1."
+              description: "Check the disk, and take a thread dump to find a blocked fold."
+      - alertname: MurmurationEffectBacklogFull
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: backlog_full, severity: critical}
+            exp_annotations:
+              summary: "1 groups on n1 refuse commands that emit effects."
+              description: "Run murmuration explain on the leader."
+      - alertname: MurmurationSnapshotFailed
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: snapshot_failed, severity: warning}
+            exp_annotations:
+              summary: "The last snapshot of 1 replicas on n1 failed."
+              description: "Their logs grow until a snapshot succeeds. Run murmuration explain on this node."
+      - alertname: MurmurationReplicaDown
+        eval_time: 14m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: replica_down, severity: critical}
+            exp_annotations:
+              summary: "1 replicas are not participating on n1."
+              description: "Run murmuration explain on this node."
+      - alertname: MurmurationApplyBehind
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: not_applied, severity: warning}
+            exp_annotations:
+              summary: "1 replicas on n1 do not keep up with their committed entries."
+              description: "Look for slow folds or a snapshot download. Run murmuration explain on this node."
+      - {alertname: MurmurationEffectBacklogFull, eval_time: 1m, exp_alerts: []}
+      - {alertname: MurmurationDiskAlmostFull, eval_time: 6m, exp_alerts: []}
+      - alertname: MurmurationDiskAlmostFull
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, severity: critical}
+            exp_annotations:
+              summary: "Less than 10% of the data volume of n1 is free."
+              description: "The node exits when the disk is full. Free space or enlarge the volume."
+
+  - name: A finding moves with the leadership
+    interval: 15s
+    input_series:
+      # Each leader commits nothing and steps down.
+      - series: 'murmuration_replicas_with_finding{kind="not_committed",node="n1",job="murmuration",instance="n1"}'
+        values: 1 0 0 0 0 1 0 0 0 0 1 0 0 0 0 1 0 0 0 0
+      - series: 'murmuration_replicas_with_finding{kind="not_committed",node="n2",job="murmuration",instance="n2"}'
+        values: 0 1 0 0 0 0 1 0 0 0 0 1 0 0 0 0 1 0 0 0
+      - series: 'murmuration_replicas_with_finding{kind="not_committed",node="n3",job="murmuration",instance="n3"}'
+        values: 0 0 0 1 0 0 0 0 1 0 0 0 0 1 0 0 0 0 1 0
+      # n2 takes over, and needs up to 30 s to find the problem again.
+      - series: 'murmuration_replicas_with_finding{kind="member_behind",node="n1",job="murmuration",instance="n1"}'
+        values: 1x10 0x14
+      - series: 'murmuration_replicas_with_finding{kind="member_behind",node="n2",job="murmuration",instance="n2"}'
+        values: 0x12 1x12
+      - series: 'murmuration_replicas_with_finding{kind="overloaded",node="n1",job="murmuration",instance="n1"}'
+        values: 1x10 0x14
+      - series: 'murmuration_replicas_with_finding{kind="overloaded",node="n2",job="murmuration",instance="n2"}'
+        values: 0x12 1x12
+      - series: 'murmuration_replicas_with_finding{kind="timers_overdue",node="n1",job="murmuration",instance="n1"}'
+        values: 1x10 0x14
+      - series: 'murmuration_replicas_with_finding{kind="timers_overdue",node="n2",job="murmuration",instance="n2"}'
+        values: 0x12 1x12
+      - series: 'murmuration_replicas_with_finding{kind="effect_failing",node="n1",job="murmuration",instance="n1"}'
+        values: 1x20 0x24
+      - series: 'murmuration_replicas_with_finding{kind="effect_failing",node="n2",job="murmuration",instance="n2"}'
+        values: 0x22 1x22
+      - series: 'murmuration_replicas_with_finding{kind="members_changing",node="n1",job="murmuration",instance="n1"}'
+        values: 1x60 0x64
+      - series: 'murmuration_replicas_with_finding{kind="members_changing",node="n2",job="murmuration",instance="n2"}'
+        values: 0x62 1x62
+      - series: 'murmuration_replicas_with_finding{kind="settings_differ",node="n1",job="murmuration",instance="n1"}'
+        values: 1x60 0x64
+      - series: 'murmuration_replicas_with_finding{kind="settings_differ",node="n2",job="murmuration",instance="n2"}'
+        values: 0x62 1x62
+      # All members report this one, but not in the first seconds of a term.
+      - series: 'murmuration_replicas_with_finding{kind="upgrade_pending",node="n1",job="murmuration",instance="n1"}'
+        values: 1x59 0 1x70
+    alert_rule_test:
+      - {alertname: MurmurationNotCommitting, eval_time: 1m, exp_alerts: []}
+      - alertname: MurmurationNotCommitting
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: murmuration, kind: not_committed, severity: critical}
+            exp_annotations:
+              summary: "A group of murmuration commits nothing."
+              description: "A majority does not acknowledge entries. Run murmuration explain on the leader."
+      - {alertname: MurmurationMemberBehind, eval_time: 4m, exp_alerts: []}
+      - alertname: MurmurationMemberBehind
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: murmuration, kind: member_behind, severity: warning}
+            exp_annotations:
+              summary: "A group of murmuration has a member that lags or does not respond."
+              description: "Another failure may cost the majority. Run murmuration explain on the leader."
+      - {alertname: MurmurationOverloaded, eval_time: 4m, exp_alerts: []}
+      - alertname: MurmurationOverloaded
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: murmuration, kind: overloaded, severity: warning}
+            exp_annotations:
+              summary: "A group of murmuration refuses commands, because a queue or its log is full."
+              description: "Reduce the load. Run murmuration explain on the leader for the limit."
+      - {alertname: MurmurationTimersOverdue, eval_time: 4m, exp_alerts: []}
+      - alertname: MurmurationTimersOverdue
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: murmuration, kind: timers_overdue, severity: warning}
+            exp_annotations:
+              summary: "Timers fire late in a group of murmuration."
+              description: "Run murmuration explain on the leader."
+      - {alertname: MurmurationEffectFailing, eval_time: 9m, exp_alerts: []}
+      - alertname: MurmurationEffectFailing
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {job: murmuration, kind: effect_failing, severity: warning}
+            exp_annotations:
+              summary: "A group of murmuration has an effect that keeps failing."
+              description: "Run murmuration explain on the leader for the key and the error."
       - {alertname: MurmurationMembershipChangeStuck, eval_time: 29m, exp_alerts: []}
       - alertname: MurmurationMembershipChangeStuck
-        eval_time: 30m
+        eval_time: 31m
         exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: members_changing}
+          - exp_labels: {job: murmuration, kind: members_changing, severity: warning}
             exp_annotations:
-              summary: "Membership changes have been in progress on n1 for 30 minutes."
-              description: "Run murmuration explain on this node."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="settings_differ",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="settings_differ",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
+              summary: "Membership changes have been in progress in murmuration for 30 minutes."
+              description: "Run murmuration explain on the leader."
       - {alertname: MurmurationSettingsDiffer, eval_time: 29m, exp_alerts: []}
       - alertname: MurmurationSettingsDiffer
-        eval_time: 30m
+        eval_time: 31m
         exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: settings_differ}
+          - exp_labels: {job: murmuration, kind: settings_differ, severity: warning}
             exp_annotations:
-              summary: "Members of 2 groups on n1 have different timing settings."
+              summary: "Members of a group of murmuration have different timing settings."
               description: "Use the same election-timeout and lease-reads on all nodes."
+      - {alertname: MurmurationUpgradePending, eval_time: 30m, exp_alerts: []}
+      - alertname: MurmurationUpgradePending
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: upgrade_pending, severity: warning}
+            exp_annotations:
+              summary: "1 groups on n1 wait for a member to be upgraded."
+              description: "Run murmuration explain on the leader."
 
-  - interval: 1m
+  - name: A restart does not resolve an alert
+    interval: 15s
     input_series:
-      - series: 'murmuration_replica_failures_total{job="murmuration",instance="n1"}'
-        values: 0 1x60
-      - series: 'murmuration_replica_failures_total{job="murmuration",instance="n2"}'
-        values: 3x60
+      # The scrapes fail for a minute, and then the replica reads its journal.
+      - series: 'murmuration_replicas_with_finding{kind="other_group",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_replicas_with_finding{kind="unreadable_values",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_replicas_with_finding{kind="timers_set_aside",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
+    alert_rule_test:
+      - {alertname: MurmurationConflictingHistories, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationConflictingHistories
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: other_group, severity: critical}
+            exp_annotations:
+              summary: "1 groups on n1 have members with another history or identity."
+              description: "Run murmuration explain on this node. Keep all data directories."
+      - {alertname: MurmurationConflictingHistories, eval_time: 8m, exp_alerts: []}
+      - {alertname: MurmurationUnreadableValues, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationUnreadableValues
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: unreadable_values, severity: critical}
+            exp_annotations:
+              summary: "The release on n1 cannot read stored timers, effects or replies of 1 groups."
+              description: "Stop the rollout, and run murmuration explain on this node."
+      - {alertname: MurmurationUnreadableValues, eval_time: 8m, exp_alerts: []}
+      - {alertname: MurmurationTimersSetAside, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationTimersSetAside
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: timers_set_aside, severity: warning}
+            exp_annotations:
+              summary: "1 groups on n1 have timers that wait for an operator."
+              description: "Run murmuration timers on this node."
+      - {alertname: MurmurationTimersSetAside, eval_time: 8m, exp_alerts: []}
+
+  - name: Processes exit
+    interval: 15s
+    input_series:
+      # n1 stays down, n2 exits 30 s after each start, and n3 is restarted once.
+      - series: 'up{job="murmuration",instance="n1"}'
+        values: 1x3 0x20
+      - series: 'up{job="murmuration",instance="n2"}'
+        values: 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0
+      - series: 'up{job="murmuration",instance="n3"}'
+        values: 1x3 0 0 0 1x20
+      - series: 'process_start_time_seconds{node="n2",job="murmuration",instance="n2"}'
+        values: >-
+          -5 -5 stale 40 40 stale 85 85 stale 130 130 stale 175 175 stale 220 220 stale 265 265 stale 310 310 stale
+          355 355 stale
+      - series: 'process_start_time_seconds{node="n3",job="murmuration",instance="n3"}'
+        values: -9000x3 stale _x2 95x20
+    alert_rule_test:
+      - {alertname: MurmurationNodeDown, eval_time: 1m, exp_alerts: []}
+      - alertname: MurmurationNodeDown
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, severity: warning}
+            exp_annotations:
+              summary: "n1 cannot be scraped."
+              description: "Check the process, the management port and the certificates."
+      - alertname: MurmurationNodeDown
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, severity: warning}
+            exp_annotations:
+              summary: "n1 cannot be scraped."
+              description: "Check the process, the management port and the certificates."
+          - exp_labels: {job: murmuration, instance: n2, severity: warning}
+            exp_annotations:
+              summary: "n2 cannot be scraped."
+              description: "Check the process, the management port and the certificates."
+      - {alertname: MurmurationNodeRestarting, eval_time: 2m, exp_alerts: []}
+      - alertname: MurmurationNodeRestarting
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n2, node: n2, severity: warning}
+            exp_annotations:
+              summary: "n2 has restarted at least three times in 30 minutes."
+              description: "Its log and its exit code give the reason."
+
+  - name: Counters rise before the first scrape, or to the value that they had before a restart
+    interval: 1m
+    input_series:
+      # n1 is new, n2 restarts, n3 counts while it runs, and the events of n4 are old.
+      - series: 'process_start_time_seconds{node="n1",job="murmuration",instance="n1"}'
+        values: _ 50x15
+      - series: 'process_start_time_seconds{node="n2",job="murmuration",instance="n2"}'
+        values: -9000 50x15
+      - series: 'process_start_time_seconds{node="n3",job="murmuration",instance="n3"}'
+        values: -9000x16
+      - series: 'process_start_time_seconds{node="n4",job="murmuration",instance="n4"}'
+        values: -9000x16
+      - series: 'murmuration_replica_failures_total{node="n1",job="murmuration",instance="n1"}'
+        values: _ 2x15
+      - series: 'murmuration_replica_failures_total{node="n2",job="murmuration",instance="n2"}'
+        values: 1x16
+      - series: 'murmuration_replica_failures_total{node="n3",job="murmuration",instance="n3"}'
+        values: 0 1x15
+      - series: 'murmuration_replica_failures_total{node="n4",job="murmuration",instance="n4"}'
+        values: 3x16
+      - series: 'murmuration_fold_exceptions_total{node="n1",job="murmuration",instance="n1"}'
+        values: _ 2x15
+      - series: 'murmuration_fold_exceptions_total{node="n2",job="murmuration",instance="n2"}'
+        values: 1x16
+      - series: 'murmuration_fold_exceptions_total{node="n3",job="murmuration",instance="n3"}'
+        values: 0 1x15
+      - series: 'murmuration_fold_exceptions_total{node="n4",job="murmuration",instance="n4"}'
+        values: 3x16
     alert_rule_test:
       - {alertname: MurmurationReplicaFailed, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationReplicaFailed
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning}
+          - exp_labels: {job: murmuration, instance: n1, node: n1, severity: warning}
             exp_annotations:
               summary: "A replica on n1 has stopped because of an error."
               description: "The node's log gives the reason."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_leader_changes_total{job="murmuration",instance="n1"}'
-        values: 0+1x60
-      - series: 'murmuration_leader_changes_total{job="murmuration",instance="n2"}'
-        values: 0 1000x60
-    alert_rule_test:
-      - {alertname: MurmurationLeaderUnstable, eval_time: 20m, exp_alerts: []}
-      - alertname: MurmurationLeaderUnstable
-        eval_time: 21m
+          - exp_labels: {job: murmuration, instance: n2, node: n2, severity: warning}
+            exp_annotations:
+              summary: "A replica on n2 has stopped because of an error."
+              description: "The node's log gives the reason."
+          - exp_labels: {job: murmuration, instance: n3, node: n3, severity: warning}
+            exp_annotations:
+              summary: "A replica on n3 has stopped because of an error."
+              description: "The node's log gives the reason."
+      - {alertname: MurmurationReplicaFailed, eval_time: 12m, exp_alerts: []}
+      - {alertname: MurmurationFoldThrew, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationFoldThrew
+        eval_time: 1m
         exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning}
+          - exp_labels: {job: murmuration, instance: n1, node: n1, severity: warning}
+            exp_annotations:
+              summary: "A fold on n1 has thrown an exception."
+              description: "The command was rejected. The node's log has the stack trace."
+          - exp_labels: {job: murmuration, instance: n2, node: n2, severity: warning}
+            exp_annotations:
+              summary: "A fold on n2 has thrown an exception."
+              description: "The command was rejected. The node's log has the stack trace."
+          - exp_labels: {job: murmuration, instance: n3, node: n3, severity: warning}
+            exp_annotations:
+              summary: "A fold on n3 has thrown an exception."
+              description: "The command was rejected. The node's log has the stack trace."
+      - {alertname: MurmurationFoldThrew, eval_time: 12m, exp_alerts: []}
+
+  - name: Rates and levels
+    interval: 1m
+    input_series:
+      # n1 has each problem, and n2 does not.
+      - series: 'murmuration_leader_changes_total{node="n1",job="murmuration",instance="n1"}'
+        values: 0x1 1x2 2x2 3x2 4x2 5x2 6x2 7x2 8x2
+      - series: 'murmuration_leader_changes_total{node="n2",job="murmuration",instance="n2"}'
+        values: 0 3x24
+      - series: 'murmuration_asks_total{outcome="ok",node="n1",job="murmuration",instance="n1"}'
+        values: 0+90x24
+      - series: 'murmuration_asks_total{outcome="no_leader",node="n1",job="murmuration",instance="n1"}'
+        values: 0+10x24
+      - series: 'murmuration_asks_total{outcome="rejected",node="n2",job="murmuration",instance="n2"}'
+        values: 0+50x24
+      - series: 'murmuration_asks_total{outcome="unknown",node="n2",job="murmuration",instance="n2"}'
+        values: 0+1x24
+      - series: 'murmuration_reads_total{consistency="linearizable",outcome="ok",node="n1",job="murmuration",instance="n1"}'
+        values: 0+90x24
+      - series: 'murmuration_reads_total{consistency="linearizable",outcome="no_leader",node="n1",job="murmuration",instance="n1"}'
+        values: 0+10x24
+      - series: 'murmuration_reads_total{consistency="linearizable",outcome="failed",node="n2",job="murmuration",instance="n2"}'
+        values: 0+50x24
+      - series: 'murmuration_reads_total{consistency="linearizable",outcome="no_leader",node="n2",job="murmuration",instance="n2"}'
+        values: 0+1x24
+      # A snapshot empties the log of n2.
+      - series: 'murmuration_max_log_usage_ratio{node="n1",job="murmuration",instance="n1"}'
+        values: 0.7 0.81+0.01x10
+      - series: 'murmuration_max_log_usage_ratio{node="n2",job="murmuration",instance="n2"}'
+        values: 0.3 0.6 0.85 0.3 0.6 0.85 0.3 0.6 0.85 0.3 0.6 0.85
+      - series: 'murmuration_fsync_duration_seconds_bucket{le="0.05",node="n1",job="murmuration",instance="n1"}'
+        values: 0+950x24
+      - series: 'murmuration_fsync_duration_seconds_bucket{le="0.1",node="n1",job="murmuration",instance="n1"}'
+        values: 0+970x24
+      - series: 'murmuration_fsync_duration_seconds_bucket{le="0.25",node="n1",job="murmuration",instance="n1"}'
+        values: 0+1000x24
+      - series: 'murmuration_fsync_duration_seconds_bucket{le="+Inf",node="n1",job="murmuration",instance="n1"}'
+        values: 0+1000x24
+      - series: 'murmuration_fsync_duration_seconds_bucket{le="0.05",node="n2",job="murmuration",instance="n2"}'
+        values: 0+950x24
+      - series: 'murmuration_fsync_duration_seconds_bucket{le="0.1",node="n2",job="murmuration",instance="n2"}'
+        values: 0+995x24
+      - series: 'murmuration_fsync_duration_seconds_bucket{le="0.25",node="n2",job="murmuration",instance="n2"}'
+        values: 0+1000x24
+      - series: 'murmuration_fsync_duration_seconds_bucket{le="+Inf",node="n2",job="murmuration",instance="n2"}'
+        values: 0+1000x24
+      - series: 'murmuration_max_effect_age_seconds{node="n1",job="murmuration",instance="n1"}'
+        values: 850+60x10
+      - series: 'murmuration_max_effect_age_seconds{node="n2",job="murmuration",instance="n2"}'
+        values: 850 910 970 0x8
+      - series: 'murmuration_certificate_expiring{file="certificate",serial="2a",subject="CN=middle",node="n1",job="murmuration",instance="n1"}'
+        values: 0x4 1x20
+      - series: 'murmuration_certificate_remaining_seconds{file="certificate",serial="2a",subject="CN=middle",node="n1",job="murmuration",instance="n1"}'
+        values: 600-60x24
+      - series: 'murmuration_certificate_expiring{file="certificate",serial="2b",subject="CN=middle",node="n2",job="murmuration",instance="n2"}'
+        values: 0x24
+      - series: 'murmuration_certificate_remaining_seconds{file="certificate",serial="2b",subject="CN=middle",node="n2",job="murmuration",instance="n2"}'
+        values: 86400-60x24
+    alert_rule_test:
+      - {alertname: MurmurationLeaderUnstable, eval_time: 21m, exp_alerts: []}
+      - alertname: MurmurationLeaderUnstable
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, severity: warning}
             exp_annotations:
               summary: "Leaders have kept changing on n1 for 20 minutes."
               description: "Check for GC pauses, a slow disk or packet loss, or raise murmuration.election-timeout."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_asks_total{outcome="ok",job="murmuration",instance="n1"}'
-        values: 0+90x60
-      - series: 'murmuration_asks_total{outcome="ok",job="murmuration",instance="n2"}'
-        values: 0+90x60
-      - series: 'murmuration_asks_total{outcome="unknown",job="murmuration",instance="n1"}'
-        values: 0+10x60
-      - series: 'murmuration_asks_total{outcome="unknown",job="murmuration",instance="n2"}'
-        values: 0+1x60
-      - series: 'murmuration_asks_total{outcome="rejected",job="murmuration",instance="n1"}'
-        values: 0x60
-      - series: 'murmuration_asks_total{outcome="rejected",job="murmuration",instance="n2"}'
-        values: 0+90x60
-    alert_rule_test:
       - {alertname: MurmurationCommandsFailing, eval_time: 5m, exp_alerts: []}
       - alertname: MurmurationCommandsFailing
         eval_time: 6m
@@ -235,22 +526,6 @@ tests:
             exp_annotations:
               summary: "More than 5% of the commands on n1 fail."
               description: "The outcome label of murmuration_asks_total shows why."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_reads_total{outcome="ok",job="murmuration",instance="n1"}'
-        values: 0+90x60
-      - series: 'murmuration_reads_total{outcome="ok",job="murmuration",instance="n2"}'
-        values: 0+90x60
-      - series: 'murmuration_reads_total{outcome="no_leader",job="murmuration",instance="n1"}'
-        values: 0+10x60
-      - series: 'murmuration_reads_total{outcome="no_leader",job="murmuration",instance="n2"}'
-        values: 0+1x60
-      - series: 'murmuration_reads_total{outcome="failed",job="murmuration",instance="n1"}'
-        values: 0x60
-      - series: 'murmuration_reads_total{outcome="failed",job="murmuration",instance="n2"}'
-        values: 0+90x60
-    alert_rule_test:
       - {alertname: MurmurationReadsFailing, eval_time: 5m, exp_alerts: []}
       - alertname: MurmurationReadsFailing
         eval_time: 6m
@@ -259,38 +534,14 @@ tests:
             exp_annotations:
               summary: "More than 5% of the reads on n1 fail."
               description: "The outcome label of murmuration_reads_total shows why."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_max_log_usage_ratio{job="murmuration",instance="n1"}'
-        values: 0.9x60
-      - series: 'murmuration_max_log_usage_ratio{job="murmuration",instance="n2"}'
-        values: 0.5x60
-    alert_rule_test:
-      - {alertname: MurmurationLogAlmostFull, eval_time: 4m, exp_alerts: []}
+      - {alertname: MurmurationLogAlmostFull, eval_time: 5m, exp_alerts: []}
       - alertname: MurmurationLogAlmostFull
-        eval_time: 5m
+        eval_time: 6m
         exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning}
+          - exp_labels: {job: murmuration, instance: n1, node: n1, severity: warning}
             exp_annotations:
               summary: "A log on n1 is more than 80% full."
               description: "A full log refuses commands. Look for failed snapshots or a lagging follower."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_fsync_duration_seconds_bucket{le="0.1",job="murmuration",instance="n1"}'
-        values: 0+90x60
-      - series: 'murmuration_fsync_duration_seconds_bucket{le="0.1",job="murmuration",instance="n2"}'
-        values: 0+100x60
-      - series: 'murmuration_fsync_duration_seconds_bucket{le="0.25",job="murmuration",instance="n1"}'
-        values: 0+100x60
-      - series: 'murmuration_fsync_duration_seconds_bucket{le="0.25",job="murmuration",instance="n2"}'
-        values: 0+100x60
-      - series: 'murmuration_fsync_duration_seconds_bucket{le="+Inf",job="murmuration",instance="n1"}'
-        values: 0+100x60
-      - series: 'murmuration_fsync_duration_seconds_bucket{le="+Inf",job="murmuration",instance="n2"}'
-        values: 0+100x60
-    alert_rule_test:
       - {alertname: MurmurationSlowFsync, eval_time: 10m, exp_alerts: []}
       - alertname: MurmurationSlowFsync
         eval_time: 11m
@@ -299,150 +550,14 @@ tests:
             exp_annotations:
               summary: "More than 1% of the fsyncs on n1 take over 100 ms."
               description: "Every command waits for an fsync. Use a faster or dedicated disk."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_disk_free_bytes{job="murmuration",instance="n1"}'
-        values: 5x60
-      - series: 'murmuration_disk_free_bytes{job="murmuration",instance="n2"}'
-        values: 50x60
-      - series: 'murmuration_disk_capacity_bytes{job="murmuration",instance="n1"}'
-        values: 100x60
-      - series: 'murmuration_disk_capacity_bytes{job="murmuration",instance="n2"}'
-        values: 100x60
-    alert_rule_test:
-      - {alertname: MurmurationDiskAlmostFull, eval_time: 4m, exp_alerts: []}
-      - alertname: MurmurationDiskAlmostFull
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: critical}
-            exp_annotations:
-              summary: "Less than 10% of the data volume of n1 is free."
-              description: "The node exits when the disk is full. Free space or enlarge the volume."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="effect_failing",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="effect_failing",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
-      - {alertname: MurmurationEffectFailing, eval_time: 9m, exp_alerts: []}
-      - alertname: MurmurationEffectFailing
-        eval_time: 10m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: effect_failing}
-            exp_annotations:
-              summary: "2 groups on n1 have an effect that keeps failing."
-              description: "Run murmuration explain on this node for the key and the error."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_max_effect_age_seconds{job="murmuration",instance="n1"}'
-        values: 1000x60
-      - series: 'murmuration_max_effect_age_seconds{job="murmuration",instance="n2"}'
-        values: 30x60
-    alert_rule_test:
-      - {alertname: MurmurationEffectsDelayed, eval_time: 4m, exp_alerts: []}
+      - {alertname: MurmurationEffectsDelayed, eval_time: 5m, exp_alerts: []}
       - alertname: MurmurationEffectsDelayed
-        eval_time: 5m
+        eval_time: 6m
         exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning}
+          - exp_labels: {job: murmuration, instance: n1, node: n1, severity: warning}
             exp_annotations:
               summary: "An effect on n1 has awaited delivery for more than 15 minutes."
               description: "Run murmuration explain on the leader, and check that its handlers keep up."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="backlog_full",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="backlog_full",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
-      - {alertname: MurmurationEffectBacklogFull, eval_time: 0m, exp_alerts: []}
-      - alertname: MurmurationEffectBacklogFull
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: critical, kind: backlog_full}
-            exp_annotations:
-              summary: "2 groups on n1 refuse commands that emit effects."
-              description: "Run murmuration explain on the leader."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="timers_overdue",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="timers_overdue",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
-      - {alertname: MurmurationTimersOverdue, eval_time: 4m, exp_alerts: []}
-      - alertname: MurmurationTimersOverdue
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: timers_overdue}
-            exp_annotations:
-              summary: "Timers fire late in 2 groups on n1."
-              description: "Run murmuration explain on this node."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="unreadable_values",job="murmuration",instance="n1"}'
-        values: 0 2x60
-      - series: 'murmuration_replicas_with_finding{kind="unreadable_values",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
-      - {alertname: MurmurationUnreadableValues, eval_time: 0m, exp_alerts: []}
-      - alertname: MurmurationUnreadableValues
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: critical, kind: unreadable_values}
-            exp_annotations:
-              summary: "The release on n1 cannot read stored timers, effects or replies of 2 groups."
-              description: "Stop the rollout, and run murmuration explain on this node."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="timers_set_aside",job="murmuration",instance="n1"}'
-        values: 0 2x60
-      - series: 'murmuration_replicas_with_finding{kind="timers_set_aside",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
-      - {alertname: MurmurationTimersSetAside, eval_time: 0m, exp_alerts: []}
-      - alertname: MurmurationTimersSetAside
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: timers_set_aside}
-            exp_annotations:
-              summary: "2 groups on n1 have timers that wait for an operator."
-              description: "Run murmuration timers on this node."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_replicas_with_finding{kind="upgrade_pending",job="murmuration",instance="n1"}'
-        values: 2x60
-      - series: 'murmuration_replicas_with_finding{kind="upgrade_pending",job="murmuration",instance="n2"}'
-        values: 0x60
-    alert_rule_test:
-      - {alertname: MurmurationUpgradePending, eval_time: 29m, exp_alerts: []}
-      - alertname: MurmurationUpgradePending
-        eval_time: 30m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning, kind: upgrade_pending}
-            exp_annotations:
-              summary: "2 groups on n1 wait for a member to be upgraded."
-              description: "Run murmuration explain on the leader."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_certificate_expiring{file="certificate",node="n1",serial="2a",subject="CN=middle",job="murmuration",instance="n1"}'
-        values: 0x4 1x55
-      - series: 'murmuration_certificate_remaining_seconds{file="certificate",node="n1",serial="2a",subject="CN=middle",job="murmuration",instance="n1"}'
-        values: 1800-60x60
-      - series: 'murmuration_certificate_expiring{file="certificate",node="n2",serial="2b",subject="CN=middle",job="murmuration",instance="n2"}'
-        values: 0x60
-      - series: 'murmuration_certificate_remaining_seconds{file="certificate",node="n2",serial="2b",subject="CN=middle",job="murmuration",instance="n2"}'
-        values: 86400-60x60
-    alert_rule_test:
       - {alertname: MurmurationCertificateExpiring, eval_time: 5m, exp_alerts: []}
       - alertname: MurmurationCertificateExpiring
         eval_time: 6m
@@ -451,43 +566,119 @@ tests:
             exp_annotations:
               summary: "The certificate CN=middle on n1 is due for renewal."
               description: "Run murmuration explain on this node for the file and the date."
-      - {alertname: MurmurationCertificateExpired, eval_time: 30m, exp_alerts: []}
+      - {alertname: MurmurationCertificateExpired, eval_time: 10m, exp_alerts: []}
       - alertname: MurmurationCertificateExpired
-        eval_time: 31m
+        eval_time: 11m
         exp_alerts:
           - exp_labels: {job: murmuration, instance: n1, node: n1, file: certificate, serial: 2a, subject: CN=middle, severity: critical}
             exp_annotations:
               summary: "The certificate CN=middle on n1 has expired."
               description: "Renew it before you restart any node, or remove it if it is no longer used."
 
-  - interval: 1m
+  - name: A node that cannot read the placement keeps its last value
+    interval: 1m
     input_series:
-      - series: 'murmuration_fold_exceptions_total{job="murmuration",instance="n1"}'
-        values: 0 1x60
-      - series: 'murmuration_fold_exceptions_total{job="murmuration",instance="n2"}'
-        values: 3x60
+      # The service bank stays unbalanced, and its placement group changes its leader once.
+      - series: 'murmuration_sharding_balanced{sharded_service="bank",node="n1",job="murmuration",instance="n1"}'
+        values: 0x62
+      - series: 'murmuration_sharding_placement_available{sharded_service="bank",node="n1",job="murmuration",instance="n1"}'
+        values: 1x29 0 1x32
+      # The service mail becomes balanced after n2 has been cut off.
+      - series: 'murmuration_sharding_balanced{sharded_service="mail",node="n1",job="murmuration",instance="n1"}'
+        values: 0x9 1x52
+      - series: 'murmuration_sharding_placement_available{sharded_service="mail",node="n1",job="murmuration",instance="n1"}'
+        values: 1x62
+      - series: 'murmuration_sharding_balanced{sharded_service="mail",node="n2",job="murmuration",instance="n2"}'
+        values: 0x62
+      - series: 'murmuration_sharding_placement_available{sharded_service="mail",node="n2",job="murmuration",instance="n2"}'
+        values: 1 0x61
     alert_rule_test:
-      - {alertname: MurmurationFoldThrew, eval_time: 15m, exp_alerts: []}
-      - alertname: MurmurationFoldThrew
-        eval_time: 1m
-        exp_alerts:
-          - exp_labels: {job: murmuration, instance: n1, severity: warning}
-            exp_annotations:
-              summary: "A fold on n1 has thrown an exception."
-              description: "The command was rejected. The node's log has the stack trace."
-
-  - interval: 1m
-    input_series:
-      - series: 'murmuration_sharding_balanced{sharded_service="bank",job="murmuration",instance="n1"}'
-        values: 0x70
-      - series: 'murmuration_sharding_balanced{sharded_service="mail",job="murmuration",instance="n2"}'
-        values: 0x30 1x40
-    alert_rule_test:
-      - {alertname: MurmurationPlacementUnbalanced, eval_time: 59m, exp_alerts: []}
+      - {alertname: MurmurationPlacementUnbalanced, eval_time: 60m, exp_alerts: []}
       - alertname: MurmurationPlacementUnbalanced
-        eval_time: 60m
+        eval_time: 61m
         exp_alerts:
           - exp_labels: {job: murmuration, sharded_service: bank, severity: warning}
             exp_annotations:
               summary: "The sharded service bank has not been balanced for an hour."
               description: "Run murmuration shards for the reason."
+      - {alertname: MurmurationPlacementUnavailable, eval_time: 5m, exp_alerts: []}
+      - alertname: MurmurationPlacementUnavailable
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n2, node: n2, sharded_service: mail, severity: warning}
+            exp_annotations:
+              summary: "n2 cannot read the placement of mail."
+              description: "Check that a majority of the placement group is running and reachable from this node."
+      - alertname: MurmurationPlacementUnavailable
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n2, node: n2, sharded_service: mail, severity: warning}
+            exp_annotations:
+              summary: "n2 cannot read the placement of mail."
+              description: "Check that a majority of the placement group is running and reachable from this node."
+
+  - name: Backups turn 26 hours old in the 15th minute
+    interval: 1m
+    input_series:
+      - series: 'murmuration_replicas_omitted{node="n2",job="murmuration",instance="n2"}'
+        values: 0x22
+      # n1 restarts, and forgets the last backup.
+      - series: 'murmuration_backup_age_seconds{group="forgotten",node="n1",job="murmuration",instance="n1"}'
+        values: 92730+60x1 stale
+      - series: 'murmuration_role{group="forgotten",role="leader",node="n2",job="murmuration",instance="n2"}'
+        values: 1x22
+      # The next backup comes late.
+      - series: 'murmuration_backup_age_seconds{group="late",node="n2",job="murmuration",instance="n2"}'
+        values: 92730+60x17 5+60x4
+      - series: 'murmuration_role{group="late",role="leader",node="n2",job="murmuration",instance="n2"}'
+        values: 1x22
+      # n3 takes the next backup and restarts, while n2 still exports the previous one.
+      - series: 'murmuration_backup_age_seconds{group="elsewhere",node="n2",job="murmuration",instance="n2"}'
+        values: 92730+60x22
+      - series: 'murmuration_backup_age_seconds{group="elsewhere",node="n3",job="murmuration",instance="n3"}'
+        values: _x3 5 stale
+      - series: 'murmuration_role{group="elsewhere",role="leader",node="n2",job="murmuration",instance="n2"}'
+        values: 1x22
+      - series: 'murmuration_backup_age_seconds{group="deleted",node="n2",job="murmuration",instance="n2"}'
+        values: 92730+60x1 stale
+      - series: 'murmuration_role{group="deleted",role="leader",node="n2",job="murmuration",instance="n2"}'
+        values: 1x1 stale
+      - series: 'murmuration_role{group="never",role="leader",node="n2",job="murmuration",instance="n2"}'
+        values: 1x22
+    alert_rule_test:
+      - {alertname: MurmurationBackupOverdue, eval_time: 14m, exp_alerts: []}
+      - alertname: MurmurationBackupOverdue
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {job: murmuration, group: forgotten, severity: warning}
+            exp_annotations:
+              summary: "The last backup of forgotten in murmuration is more than 26 hours old."
+              description: "Check the job that runs murmuration backup."
+          - exp_labels: {job: murmuration, group: late, severity: warning}
+            exp_annotations:
+              summary: "The last backup of late in murmuration is more than 26 hours old."
+              description: "Check the job that runs murmuration backup."
+      - alertname: MurmurationBackupOverdue
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: murmuration, group: forgotten, severity: warning}
+            exp_annotations:
+              summary: "The last backup of forgotten in murmuration is more than 26 hours old."
+              description: "Check the job that runs murmuration backup."
+
+  - name: A group without series of its own is watched for 30 days after its last backup
+    interval: 1m
+    input_series:
+      - series: 'murmuration_replicas_omitted{node="n1",job="murmuration",instance="n1"}'
+        values: 900 stale _ 900x12
+      - series: 'murmuration_backup_age_seconds{group="g999",node="n1",job="murmuration",instance="n1"}'
+        values: 2591430 stale
+    alert_rule_test:
+      - alertname: MurmurationBackupOverdue
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {job: murmuration, group: g999, severity: warning}
+            exp_annotations:
+              summary: "The last backup of g999 in murmuration is more than 26 hours old."
+              description: "Check the job that runs murmuration backup."
+      - {alertname: MurmurationBackupOverdue, eval_time: 10m, exp_alerts: []}

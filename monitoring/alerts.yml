@@ -1,98 +1,159 @@
-# Prometheus alert rules. They use only a node's totals and maxima, which cover all of its groups whatever
+# Prometheus alert rules. They use a node's totals and maxima, which cover all of its groups whatever
 # murmuration.metrics.groups-max is. The series murmuration_findings names the affected groups.
+#
+# A finding can come and go while its cause lasts: a replica restarts, a leader is elected and steps down, or a full
+# backlog gets room for one effect. Each gap would restart a "for" clause, so most rules add up the time instead:
+#
+#   max_over_time(FINDING[2m]) > 0                    It was reported in the last 2 minutes,
+#     and count_over_time((FINDING > 0)[4m:15s]) > 4  and for over 4 * 15 s of the last 4 minutes.
+#
+# Findings that move with the leadership are combined by job, so use one job per cluster.
 groups:
   - name: murmuration
     rules:
       - alert: MurmurationNodeDown
-        expr: up{job=~"murmuration.*"} == 0
-        for: 1m
+        expr: |
+          min_over_time(up{job=~"murmuration.*"}[2m]) == 0
+            and count_over_time((up{job=~"murmuration.*"} == 0)[4m:15s]) > 4
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped."
           description: "Check the process, the management port and the certificates."
 
+      - alert: MurmurationNodeRestarting
+        expr: changes(process_start_time_seconds{job=~"murmuration.*"}[30m]) >= 3
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has restarted at least three times in 30 minutes."
+          description: "Its log and its exit code give the reason."
+
       - alert: MurmurationNoLeader
-        expr: murmuration_replicas_with_finding{kind="no_leader"} > 0
-        for: 1m
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="no_leader"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="no_leader"} > 0)[4m:15s]) > 4
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} groups have no leader on {{ $labels.instance }}."
           description: "Check that a majority of the voters is running and reachable. Run murmuration explain on this node."
 
       - alert: MurmurationNotCommitting
-        expr: murmuration_replicas_with_finding{kind="not_committed"} > 0
-        for: 1m
+        expr: |
+          max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="not_committed"}[2m])) > 0
+            and count_over_time(
+              (max by (job, kind) (murmuration_replicas_with_finding{kind="not_committed"}) > 0)[4m:15s]) > 4
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} groups commit nothing on {{ $labels.instance }}."
+          summary: "A group of {{ $labels.job }} commits nothing."
           description: "A majority does not acknowledge entries. Run murmuration explain on the leader."
 
       - alert: MurmurationStalled
-        expr: murmuration_replicas_with_finding{kind="stalled"} > 0
-        for: 1m
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="stalled"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="stalled"} > 0)[4m:15s]) > 4
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} replicas have stalled on {{ $labels.instance }}."
           description: "Check the disk, and take a thread dump to find a blocked fold."
 
       - alert: MurmurationConflictingHistories
-        expr: murmuration_replicas_with_finding{kind=~"forked|other_group"} > 0
-        for: 1m
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind=~"forked|other_group"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind=~"forked|other_group"} > 0)[4m:15s]) > 4
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} groups on {{ $labels.instance }} have members with another history or identity."
           description: "Run murmuration explain on this node. Keep all data directories."
 
       - alert: MurmurationReplicaDown
-        expr: murmuration_replicas_with_finding{kind="replica_down"} > 0
-        for: 5m
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="replica_down"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="replica_down"} > 0)[15m:15s]) > 20
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} replicas are not participating on {{ $labels.instance }}."
           description: "Run murmuration explain on this node."
 
-      - alert: MurmurationMemberBehind
-        expr: murmuration_replicas_with_finding{kind="member_behind"} > 0
-        for: 5m
+      - alert: MurmurationNotAMember
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="not_a_member"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="not_a_member"} > 0)[1h:1m]) > 30
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} groups on {{ $labels.instance }} have a member that lags or does not respond."
-          description: "Another failure may cost the majority. Run murmuration explain on this node."
+          summary: "{{ $value }} replicas on {{ $labels.instance }} are not members of their groups."
+          description: "Add the node to those groups, or stop and erase its replicas."
+
+      - alert: MurmurationMemberBehind
+        expr: |
+          max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="member_behind"}[2m])) > 0
+            and count_over_time(
+              (max by (job, kind) (murmuration_replicas_with_finding{kind="member_behind"}) > 0)[15m:15s]) > 20
+        labels: {severity: warning}
+        annotations:
+          summary: "A group of {{ $labels.job }} has a member that lags or does not respond."
+          description: "Another failure may cost the majority. Run murmuration explain on the leader."
 
       - alert: MurmurationApplyBehind
-        expr: murmuration_replicas_with_finding{kind="not_applied"} > 0
-        for: 5m
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="not_applied"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="not_applied"} > 0)[15m:15s]) > 20
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} replicas on {{ $labels.instance }} do not keep up with their committed entries."
           description: "Look for slow folds or a snapshot download. Run murmuration explain on this node."
 
+      - alert: MurmurationOverloaded
+        expr: |
+          max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="overloaded"}[2m])) > 0
+            and count_over_time(
+              (max by (job, kind) (murmuration_replicas_with_finding{kind="overloaded"}) > 0)[15m:15s]) > 20
+        labels: {severity: warning}
+        annotations:
+          summary: "A group of {{ $labels.job }} refuses commands, because a queue or its log is full."
+          description: "Reduce the load. Run murmuration explain on the leader for the limit."
+
+      - alert: MurmurationCommandsWaiting
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="not_answered"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="not_answered"} > 0)[20m:1m]) > 10
+        labels: {severity: warning}
+        annotations:
+          summary: "Commands of {{ $value }} groups on {{ $labels.instance }} wait longer than the election timeout."
+          description: "Run murmuration explain on this node."
+
       - alert: MurmurationSnapshotFailed
-        expr: murmuration_replicas_with_finding{kind="snapshot_failed"} > 0
-        for: 1m
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="snapshot_failed"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="snapshot_failed"} > 0)[4m:15s]) > 4
         labels: {severity: warning}
         annotations:
           summary: "The last snapshot of {{ $value }} replicas on {{ $labels.instance }} failed."
           description: "Their logs grow until a snapshot succeeds. Run murmuration explain on this node."
 
       - alert: MurmurationMembershipChangeStuck
-        expr: murmuration_replicas_with_finding{kind="members_changing"} > 0
-        for: 30m
+        expr: |
+          max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="members_changing"}[2m])) > 0
+            and count_over_time(
+              (max by (job, kind) (murmuration_replicas_with_finding{kind="members_changing"}) > 0)[1h:1m]) > 30
         labels: {severity: warning}
         annotations:
-          summary: "Membership changes have been in progress on {{ $labels.instance }} for 30 minutes."
-          description: "Run murmuration explain on this node."
+          summary: "Membership changes have been in progress in {{ $labels.job }} for 30 minutes."
+          description: "Run murmuration explain on the leader."
 
       - alert: MurmurationSettingsDiffer
-        expr: murmuration_replicas_with_finding{kind="settings_differ"} > 0
-        for: 30m
+        expr: |
+          max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="settings_differ"}[2m])) > 0
+            and count_over_time(
+              (max by (job, kind) (murmuration_replicas_with_finding{kind="settings_differ"}) > 0)[1h:1m]) > 30
         labels: {severity: warning}
         annotations:
-          summary: "Members of {{ $value }} groups on {{ $labels.instance }} have different timing settings."
+          summary: "Members of a group of {{ $labels.job }} have different timing settings."
           description: "Use the same election-timeout and lease-reads on all nodes."
 
+      # The second line covers what a process has counted before its first scrape, which increase() does not see.
       - alert: MurmurationReplicaFailed
-        expr: increase(murmuration_replica_failures_total[10m]) > 0
+        expr: |
+          increase(murmuration_replica_failures_total[10m]) > 0
+            or (murmuration_replica_failures_total > 0 and on (job, instance) time() - process_start_time_seconds < 600)
         labels: {severity: warning}
         annotations:
           summary: "A replica on {{ $labels.instance }} has stopped because of an error."
@@ -145,8 +206,9 @@ groups:
           description: "Every command waits for an fsync. Use a faster or dedicated disk."
 
       - alert: MurmurationDiskAlmostFull
-        expr: murmuration_disk_free_bytes / murmuration_disk_capacity_bytes < 0.1
-        for: 5m
+        expr: |
+          min_over_time(murmuration_disk_free_bytes[2m]) / max_over_time(murmuration_disk_capacity_bytes[2m]) < 0.1
+            and count_over_time((murmuration_disk_free_bytes / murmuration_disk_capacity_bytes < 0.1)[15m:15s]) > 20
         labels: {severity: critical}
         annotations:
           summary: "Less than 10% of the data volume of {{ $labels.instance }} is free."
@@ -168,12 +230,14 @@ groups:
           description: "Renew it before you restart any node, or remove it if it is no longer used."
 
       - alert: MurmurationEffectFailing
-        expr: murmuration_replicas_with_finding{kind="effect_failing"} > 0
-        for: 10m
+        expr: |
+          max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="effect_failing"}[2m])) > 0
+            and count_over_time(
+              (max by (job, kind) (murmuration_replicas_with_finding{kind="effect_failing"}) > 0)[20m:1m]) > 10
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} groups on {{ $labels.instance }} have an effect that keeps failing."
-          description: "Run murmuration explain on this node for the key and the error."
+          summary: "A group of {{ $labels.job }} has an effect that keeps failing."
+          description: "Run murmuration explain on the leader for the key and the error."
 
       - alert: MurmurationEffectsDelayed
         expr: murmuration_max_effect_age_seconds > 900
@@ -184,54 +248,96 @@ groups:
           description: "Run murmuration explain on the leader, and check that its handlers keep up."
 
       - alert: MurmurationEffectBacklogFull
-        expr: murmuration_replicas_with_finding{kind="backlog_full"} > 0
-        for: 1m
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="backlog_full"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="backlog_full"} > 0)[4m:15s]) > 4
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} groups on {{ $labels.instance }} refuse commands that emit effects."
           description: "Run murmuration explain on the leader."
 
       - alert: MurmurationTimersOverdue
-        expr: murmuration_replicas_with_finding{kind="timers_overdue"} > 0
-        for: 5m
+        expr: |
+          max by (job, kind) (max_over_time(murmuration_replicas_with_finding{kind="timers_overdue"}[2m])) > 0
+            and count_over_time(
+              (max by (job, kind) (murmuration_replicas_with_finding{kind="timers_overdue"}) > 0)[15m:15s]) > 20
         labels: {severity: warning}
         annotations:
-          summary: "Timers fire late in {{ $value }} groups on {{ $labels.instance }}."
-          description: "Run murmuration explain on this node."
+          summary: "Timers fire late in a group of {{ $labels.job }}."
+          description: "Run murmuration explain on the leader."
 
       - alert: MurmurationUnreadableValues
-        expr: murmuration_replicas_with_finding{kind="unreadable_values"} > 0
+        expr: max_over_time(murmuration_replicas_with_finding{kind="unreadable_values"}[2m]) > 0
         labels: {severity: critical}
         annotations:
           summary: "The release on {{ $labels.instance }} cannot read stored timers, effects or replies of {{ $value }} groups."
           description: "Stop the rollout, and run murmuration explain on this node."
 
       - alert: MurmurationTimersSetAside
-        expr: murmuration_replicas_with_finding{kind="timers_set_aside"} > 0
+        expr: max_over_time(murmuration_replicas_with_finding{kind="timers_set_aside"}[2m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} groups on {{ $labels.instance }} have timers that wait for an operator."
           description: "Run murmuration timers on this node."
 
       - alert: MurmurationUpgradePending
-        expr: murmuration_replicas_with_finding{kind="upgrade_pending"} > 0
-        for: 30m
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="upgrade_pending"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="upgrade_pending"} > 0)[1h:1m]) > 30
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} groups on {{ $labels.instance }} wait for a member to be upgraded."
           description: "Run murmuration explain on the leader."
 
       - alert: MurmurationFoldThrew
-        expr: increase(murmuration_fold_exceptions_total[10m]) > 0
+        expr: |
+          increase(murmuration_fold_exceptions_total[10m]) > 0
+            or (murmuration_fold_exceptions_total > 0 and on (job, instance) time() - process_start_time_seconds < 600)
         labels: {severity: warning}
         annotations:
           summary: "A fold on {{ $labels.instance }} has thrown an exception."
           description: "The command was rejected. The node's log has the stack trace."
 
+      # A node that cannot read the placement keeps exporting the last value that it has read.
       - alert: MurmurationPlacementUnbalanced
-        expr: min by (job, sharded_service) (murmuration_sharding_balanced) == 0
-        for: 1h
+        expr: |
+          count_over_time((min by (job, sharded_service)
+            (murmuration_sharding_balanced and murmuration_sharding_placement_available == 1) == 0)[70m:1m]) > 60
         labels: {severity: warning}
         annotations:
           summary: "The sharded service {{ $labels.sharded_service }} has not been balanced for an hour."
           description: "Run murmuration shards for the reason."
+
+      - alert: MurmurationPlacementUnavailable
+        expr: |
+          min_over_time(murmuration_sharding_placement_available[2m]) == 0
+            and count_over_time((murmuration_sharding_placement_available == 0)[15m:15s]) > 20
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot read the placement of {{ $labels.sharded_service }}."
+          description: "Check that a majority of the placement group is running and reachable from this node."
+
+  - name: murmuration-backups
+    interval: 1m
+    rules:
+      # Only the node that took a backup knows of it, and only until it restarts. So this rule remembers each group's
+      # newest backup for 30 days, across up to 3 days without Prometheus. A group without backups has no series.
+      - record: job_group:murmuration_last_backup:timestamp_seconds
+        expr: |
+          max by (job, group) (
+            max_over_time((timestamp(murmuration_backup_age_seconds) - murmuration_backup_age_seconds)[2m:15s])
+            or last_over_time(job_group:murmuration_last_backup:timestamp_seconds[3d]) > time() - 30 * 86400)
+
+      # For daily backups; adjust the 26 hours to your schedule. The other lines leave out deleted groups. While
+      # murmuration.metrics.groups-max omits replicas, any group may still exist.
+      - alert: MurmurationBackupOverdue
+        expr: |
+          time() - job_group:murmuration_last_backup:timestamp_seconds > 26 * 3600
+            and on (job, group) (
+              max_over_time(murmuration_role[10m])
+              or (job_group:murmuration_last_backup:timestamp_seconds
+                and on (job) max_over_time(murmuration_replicas_omitted[10m]) > 0))
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup of {{ $labels.group }} in {{ $labels.job }} is more than 26 hours old."
+          description: "Check the job that runs murmuration backup."

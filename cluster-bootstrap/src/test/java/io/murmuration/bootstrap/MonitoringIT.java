@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.Finding;
 import io.murmuration.Group;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
@@ -24,8 +25,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MonitoringIT {
     private static final Path MONITORING =
             Path.of("../monitoring").toAbsolutePath().normalize();
+    private static final Path CASES = MONITORING.resolve("alerts-test.yml");
     private static final Path PAGE = Path.of("../docs/operations/monitoring.md");
     private static final Pattern ROW = Pattern.compile("\\| `murmuration_(\\w+)` \\| (\\w+) \\|(.*?)\\| (.*) \\|");
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -76,15 +81,34 @@ final class MonitoringIT {
         promtool("", "check", "config", "prometheus.yml");
         promtool("", "check", "rules", "--lint-fatal", "alerts.yml");
         promtool("", "test", "rules", "alerts-test.yml");
-
-        assertThat(matches("alertname: (\\w+)", MONITORING.resolve("alerts-test.yml")))
-                .isEqualTo(alerts());
-        assertThat(matches("\\| `(Murmuration\\w+)` \\|", PAGE)).isEqualTo(alerts());
     }
 
     @Test
-    void theTableListsExactlyWhatANodeExports() throws Exception {
+    void everyAlertIsDocumentedAndHasACaseInWhichItFiresAndOneInWhichItDoesNot() throws IOException {
+        assertThat(matches("alertname: (\\w+)\\s+eval_time: \\w+\\s+exp_alerts:\\s+- exp_labels", CASES))
+                .containsExactlyInAnyOrderElementsOf(alerts());
+        assertThat(matches("alertname: (\\w+), eval_time: \\w+, exp_alerts: \\[]", CASES))
+                .containsExactlyInAnyOrderElementsOf(alerts());
+        assertThat(matches("\\| `(Murmuration\\w+)` \\|", PAGE)).containsExactlyInAnyOrderElementsOf(alerts());
+    }
+
+    @Test
+    void everyKindOfFindingFiresAnAlert() throws IOException {
+        // A transfer times out within seconds, and MurmurationEffectsDelayed measures the delay itself.
+        Set<Finding.Kind> exempt = Set.of(Finding.Kind.HANDING_OVER, Finding.Kind.EFFECTS_DELAYED);
+
+        assertThat(matches("exp_labels: .*\\bkind: (\\w+)", CASES))
+                .containsExactlyInAnyOrderElementsOf(Stream.of(Finding.Kind.values())
+                        .filter(kind -> !exempt.contains(kind))
+                        .map(kind -> kind.name().toLowerCase(Locale.ROOT))
+                        .toList());
+    }
+
+    @Test
+    void theTableAndTheInputOfTheRuleTestsAreWhatANodeExports() throws Exception {
         Scrape scrape = scrapeOfEveryMetric();
+
+        checkInputOfCases(scrape);
 
         Set<String> exported = new TreeSet<>();
         for (String line : scrape.ownText()
@@ -108,6 +132,29 @@ final class MonitoringIT {
         assertThat(listed).isEqualTo(exported);
         // Some of Micrometer's names for the JVM break Prometheus' conventions.
         promtool(scrape.ownText(), "check", "metrics");
+    }
+
+    private static void checkInputOfCases(Scrape scrape) throws IOException {
+        Set<String> exported = scrape.text()
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(MonitoringIT::shape)
+                .collect(Collectors.toCollection(TreeSet::new));
+        exported.add("up{}"); // Prometheus adds it for each target.
+        Set<String> input = new TreeSet<>();
+        for (String series : matches("\\bseries: ['\"]?(.*)", CASES)) {
+            input.add(shape(series));
+            assertThat(Scrape.labelsIn(series)).as(series).containsKeys("job", "instance");
+        }
+        assertThat(input).hasSizeGreaterThan(30).isSubsetOf(exported);
+    }
+
+    /** The name and the labels of a series, without those that Prometheus adds and the values that users choose. */
+    private static String shape(String series) {
+        Map<String, String> labels = Scrape.labelsIn(series);
+        labels.keySet().removeAll(Set.of("job", "instance"));
+        labels.replaceAll((name, value) -> name.matches("node|group|sharded_service|serial|subject") ? "" : value);
+        return series.split("[{ ]", 2)[0] + labels;
     }
 
     @Test
@@ -155,13 +202,15 @@ final class MonitoringIT {
         }
         checkRules();
 
-        assertThat(query("ALERTS{alertname=~'Murmuration(NodeDown|NoLeader)'}")).isEmpty();
-        nodes.stop(2);
+        String outage = "ALERTS{alertstate='firing', alertname=~'Murmuration(NodeDown|NoLeader)'}";
+        Awaitility.await().atMost(LONG).until(() -> query(outage).isEmpty());
         Awaitility.await()
                 .atMost(LONG)
-                .until(() -> query("ALERTS{alertname=~'Murmuration(NodeDown|NoLeader)'}")
-                                .size()
-                        == 2);
+                .untilAsserted(() -> assertThat(query("ALERTS{alertname='MurmurationBackupOverdue'}")
+                                .findValuesAsText("group"))
+                        .containsExactly("features"));
+        nodes.stop(2);
+        Awaitility.await().atMost(LONG).until(() -> query(outage).size() == 2);
     }
 
     /** A rule whose selector matches no series would never fire. */
@@ -169,10 +218,13 @@ final class MonitoringIT {
         Awaitility.await()
                 .atMost(LONG)
                 .untilAsserted(() -> assertThat(api("rules").findValuesAsText("health"))
-                        .hasSameSizeAs(alerts())
+                        .hasSize(alerts().size()
+                                + matches("- record: (.*)", MONITORING.resolve("alerts.yml"))
+                                        .size())
                         .containsOnly("ok"));
         for (String rule : api("rules").findValuesAsText("query")) {
-            Matcher selector = Pattern.compile("murmuration_\\w+(\\{.*?})?").matcher(rule);
+            Matcher selector = Pattern.compile("(?<!:)(murmuration|process)_\\w+(\\{.*?})?")
+                    .matcher(rule);
             while (selector.find()) {
                 assertThat(query(selector.group())).as(rule).isNotEmpty();
             }
@@ -197,8 +249,9 @@ final class MonitoringIT {
         Murmuration n1 = nodes.start(1, "n1,n2", options.apply(1).toArray(String[]::new));
         Murmuration n2 = nodes.start(2, "n1,n2", options.apply(2).toArray(String[]::new));
         n2.start(nodes.group("a"));
-        n2.start(withEveryFeature());
+        Replica<Long> overdue = n2.start(withEveryFeature());
         result(n1.start(withEveryFeature()).ask("key", new MetricsNodes.Add(1), LONG));
+        overdue.backupStored(Instant.now().minus(Duration.ofDays(2)));
         n1.start(nodes.group("incomplete"));
         ShardedGroup<Long> sharded =
                 ShardedGroup.of("sharded", nodes.group("any").machine(), MetricsNodes.Change.class, any -> "key", 1, 2);
@@ -229,7 +282,12 @@ final class MonitoringIT {
         String configuration =
                 sample.replaceFirst("targets: .*", "targets: " + targets).replace("15s", "2s");
         assertThat(configuration).doesNotContain("example.com");
-        Files.copy(MONITORING.resolve("alerts.yml"), folder.resolve("alerts.yml"));
+        // The alerts that need a minute fire after a second.
+        Files.writeString(
+                folder.resolve("alerts.yml"),
+                Files.readString(MONITORING.resolve("alerts.yml"))
+                        .replace("[4m:15s]", "[4s:250ms]")
+                        .replace("interval: 1m", "interval: 2s"));
         Files.writeString(folder.resolve("prometheus.yml"), configuration);
         prometheus = new ProcessBuilder(
                         "prometheus",

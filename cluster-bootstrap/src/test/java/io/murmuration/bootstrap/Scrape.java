@@ -37,9 +37,13 @@ final class Scrape {
     private static Sample parse(String line) {
         Matcher sample = SAMPLE.matcher(line);
         assertThat(sample.matches()).as(line).isTrue();
+        return new Sample(sample.group(1), labelsIn(sample.group(2)), Double.parseDouble(sample.group(3)));
+    }
+
+    static Map<String, String> labelsIn(String series) {
         Map<String, String> labels = new TreeMap<>();
-        LABEL.matcher(sample.group(2)).results().forEach(label -> labels.put(label.group(1), label.group(2)));
-        return new Sample(sample.group(1), labels, Double.parseDouble(sample.group(3)));
+        LABEL.matcher(series).results().forEach(label -> labels.put(label.group(1), label.group(2)));
+        return labels;
     }
 
     String text() {
