@@ -77,3 +77,24 @@ install_test_tools() {
 install_postgres() {
     compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || has initdb || install_packages postgresql
 }
+
+# Debian has no packages of the Kubernetes servers. Only these programs go on the PATH, not their libraries' tools.
+install_kubernetes() {
+    local prefix=$PWD/target/kubernetes programs=(etcd kube-apiserver kube-controller-manager kubectl) program
+    has openssl || install_packages openssl
+    PATH=$prefix/path:$PATH
+    ! has "${programs[@]}" || return 0
+    if ! has micromamba; then
+        echo "ci: the slow stage needs ${programs[*]}. Put them on the PATH, or install micromamba, with which this" \
+            "script gets them from conda-forge." >&2
+        exit 1
+    fi
+    echo "ci: installing ${programs[*]}"
+    rm -rf "$prefix"
+    micromamba create -y -q -p "$prefix" --override-channels -c conda-forge \
+        'kubernetes-server=1.34' 'kubernetes-client=1.34' etcd
+    mkdir "$prefix/path"
+    for program in "${programs[@]}"; do
+        ln -s "../bin/$program" "$prefix/path/"
+    done
+}

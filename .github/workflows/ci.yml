@@ -49,6 +49,12 @@ jobs:
         with:
           distribution: temurin
           java-version: '25'
+      # .ci/run installs the Kubernetes servers with it.
+      - if: matrix.arguments == '--all'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - uses: actions/cache@v4
         with:
           path: ~/.m2/repository

@@ -1,5 +1,5 @@
 # Three nodes of the starter service, with DNS discovery and mutual TLS. Create the Secrets inventory-tls and
-# inventory-admin first; docs/operations/deployment.md has the steps.
+# inventory-admin first; docs/operations/kubernetes.md has the steps.
 apiVersion: v1
 kind: Service
 metadata:
@@ -24,7 +24,7 @@ spec:
   ports:
     - {name: http, port: 80, targetPort: http}
 ---
-# Evictions, as in a node drain, take down one pod at a time and so keep the quorum.
+# Evictions, as in a node drain or by ./rollout, take down one pod at a time and so keep the quorum.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -50,6 +50,9 @@ spec:
   replicas: 3
   # With OrderedReady, the first pod would wait for a quorum, and the others for the first pod.
   podManagementPolicy: Parallel
+  # A rolling update ignores the disruption budget, and stops a second pod while one is down. Run ./rollout instead.
+  # The null removes the defaults of a StatefulSet that was created with RollingUpdate.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   minReadySeconds: 5
   selector:
     matchLabels: {app: inventory}
@@ -128,10 +131,13 @@ spec:
             # Without subPath, so that a renewed certificate reaches the running node.
             - {name: tls, mountPath: /tls, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            - {name: backups, mountPath: /backups}
       volumes:
         - name: tls
           secret: {secretName: inventory-tls, defaultMode: 288} # 0440
         - name: tmp
+          emptyDir: {}
+        - name: backups
           emptyDir: {}
   volumeClaimTemplates:
     - metadata:
