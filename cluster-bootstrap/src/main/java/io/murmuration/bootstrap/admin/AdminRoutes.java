@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
@@ -36,7 +38,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminRoutes implements ManagementRouteProvider {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);
+    private static final Set<String> ROOTS =
+            Set.of("groups", "services", "explain", "drain", "undrain", "operations", "backups", "console", "nodes");
     private static final AttributeKey<String> CALLER = AttributeKey.create("murmuration-caller", String.class);
+    private static final Pattern BUILT_IN_PROVIDER =
+            Pattern.compile("|(org\\.apache\\.pekko|io\\.murmuration\\.bootstrap)\\..*");
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
     private static final Duration DOWNLOAD_STALL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -77,7 +83,17 @@ public final class AdminRoutes implements ManagementRouteProvider {
     public Route routes(ManagementRouteProviderSettings settings) {
         AdminAccess access = AdminAccess.of(system.settings().config());
         views.announce(settings.selfBaseUri());
-        return Routing.below((request, path) -> route(access, request, path));
+        boolean shared = hasApplicationRoutes();
+        return Routing.below((request, path) -> shared && (path.isEmpty() || !ROOTS.contains(path.get(0)))
+                ? Directives.reject()
+                : route(access, request, path));
+    }
+
+    /** Providers are tried in no particular order, and the application's may serve a path below this API's prefix. */
+    private boolean hasApplicationRoutes() {
+        return system.settings().config().getObject("pekko.management.http.routes").unwrapped().values().stream()
+                .anyMatch(provider -> provider instanceof String name
+                        && !BUILT_IN_PROVIDER.matcher(name).matches());
     }
 
     private Route route(AdminAccess access, HttpRequest request, List<String> path) {
