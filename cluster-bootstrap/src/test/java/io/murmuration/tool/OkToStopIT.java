@@ -41,7 +41,7 @@ final class OkToStopIT {
             nodes.run("n1", "shards --wait").exits(0);
             result(start("n4").ready());
             nodes.run("n4", "shards --wait").exits(0);
-            for (String node : ALL.split(",")) {
+            for (String node : ALL.split(",", -1)) {
                 assertThat(nodes.run("n4", "ok-to-stop --discover --wait", node)
                                 .exits(0)
                                 .out())
