@@ -201,7 +201,7 @@ class LogReplicationTest {
 
         assertThat(log.view(0).apart())
                 .startsWith("l, the leader of term 3, excludes this node from replication and the quorum")
-                .contains("acknowledged up to index 1,200", "members().replace(\"f\")");
+                .contains("acknowledged up to index 1,200", "Run explain on l for the remedy");
         log.fence(4, 2, 0);
         assertThat(String.valueOf(log.view(0).apart())).doesNotContain("acknowledged");
     }
