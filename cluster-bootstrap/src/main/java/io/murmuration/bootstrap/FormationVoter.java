@@ -5,9 +5,12 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.pattern.Patterns;
@@ -34,20 +37,26 @@ final class FormationVoter extends AbstractActor {
                 .systemActorOf(Props.create(FormationVoter.class, FormationVoter::new), NAME);
     }
 
-    /**
-     * Asks nodes, including this one, to vote for this node, and counts those that do not object. Silence is consent,
-     * because a contact point with static addresses has no voter.
-     */
+    /** Asks nodes, including this one, to vote for this node, and counts those that answer in time and agree. */
     static CompletionStage<Integer> countVotes(ActorSystem system, Collection<Address> voters) {
         String self = Cluster.get(system).selfAddress().toString();
         CompletionStage<Integer> votes = CompletableFuture.completedFuture(0);
         for (Address voter : voters) {
             votes = votes.thenCombine(
-                    Patterns.ask(system.actorSelection(voter + "/system/" + NAME), self, TIMEOUT)
-                            .handle((answer, silence) -> Boolean.FALSE.equals(answer) ? 0 : 1),
+                    ask(system.actorSelection(voter + "/system/" + NAME), self)
+                            .handle((answer, silence) -> Boolean.TRUE.equals(answer) ? 1 : 0),
                     Integer::sum);
         }
         return votes;
+    }
+
+    /** A contact point with static addresses has no voter. It counts as in favour, unlike a slow one. */
+    private static CompletionStage<Object> ask(ActorSelection voter, String candidate) {
+        return Patterns.ask(voter, new Identify(NAME), TIMEOUT)
+                .thenCompose(
+                        identity -> ((ActorIdentity) identity).getActorRef().isPresent()
+                                ? Patterns.ask(voter, candidate, TIMEOUT)
+                                : CompletableFuture.<Object>completedFuture(true));
     }
 
     @Override

@@ -47,7 +47,7 @@ final class RetryingJoinDeciderTest {
             nodes.add(ActorSystem.create("formation", NodeConfig.load(Map.of(), OPTIONS.split(" "))));
         }
         nodes.sort(Comparator.comparing(RetryingJoinDeciderTest::address, Address.addressOrdering()));
-        // A first handshake may take longer than a vote, and silence counts as consent.
+        // A first handshake may take longer than a vote.
         for (ActorSystem from : nodes) {
             for (ActorSystem to : nodes) {
                 Installation.result(from.actorSelection(address(to) + "/system").resolveOne(Duration.ofSeconds(30)));
@@ -73,6 +73,15 @@ final class RetryingJoinDeciderTest {
     @Test
     void contactPointsWithoutAVoterDoNotPreventACluster() {
         assertThat(decide(decider(nodes.get(0)), nodes)).isEqualTo(JoinSelf$.MODULE$);
+    }
+
+    @Test
+    void aNodeThatDoesNotAnswerInTimeGivesNoVote() {
+        RetryingJoinDecider decider = decider(nodes.get(0));
+        nodes.get(1).terminate();
+        Installation.result(nodes.get(1).getWhenTerminated());
+
+        assertThat(decide(decider, nodes.subList(0, 2))).isEqualTo(KeepProbing$.MODULE$);
     }
 
     @Test
