@@ -72,7 +72,7 @@ final class RestoredFolderIT {
         assertThat(why)
                 .contains(
                         "excludes this node from replication and the quorum",
-                        "members().replace(\"" + follower + "\")");
+                        "Run explain on " + leader() + " for the remedy");
         assertThat(ready)
                 .as("whoever restarts nodes one by one goes on when it is")
                 .containsOnly(false);
