@@ -41,7 +41,8 @@ final class BackupCommand extends RemoteCommand {
     @Option(
             names = "--service",
             paramLabel = "NAME",
-            description = "The sharded service. Optional if the node runs nothing else.")
+            description = "The sharded service; list all its nodes in --url, or add --discover. Optional if the node"
+                    + " runs nothing else.")
     private @Nullable String service;
 
     @Option(

@@ -34,11 +34,9 @@ final class Connection {
 
     @Option(
             names = "--discover",
-            negatable = true,
             description = "Ask the nodes in --url for all other members, and use them as if they were listed. They"
-                    + " receive the credentials too. By default, only the backup of a sharded service does so, if it"
-                    + " needs them.")
-    private @Nullable Boolean discover;
+                    + " receive the credentials too.")
+    private boolean discover;
 
     @Option(
             names = "--token-file",
@@ -64,12 +62,7 @@ final class Connection {
     private List<NodeClient> listed = List.of();
 
     boolean discovers() {
-        return discover != null && discover;
-    }
-
-    /** Whether a command that cannot succeed with the listed nodes may look for the others. */
-    boolean discoversIfNeeded() {
-        return discover == null;
+        return discover;
     }
 
     /** One client for each node; at least one. With {@code --discover}, each call asks for the nodes again. */

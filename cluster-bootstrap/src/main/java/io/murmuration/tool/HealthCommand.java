@@ -89,7 +89,7 @@ abstract class HealthCommand extends RemoteCommand {
                 .path("groups")
                 .valueStream()
                 .allMatch(group -> group.path("members").size() < 2);
-        if (reports.size() == 1 && !alone && !wait && connection.discoversIfNeeded()) {
+        if (reports.size() == 1 && !alone && !wait && !connection.discovers()) {
             output.hint("This is only " + reports.get(0).path("node").asText() + ". Add --discover for all members.");
         }
     }

@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
  * Backs up a sharded service as a consistent cut: it pauses the commands between shards, downloads every shard,
@@ -29,9 +28,9 @@ final class ServiceBackup {
     private static final long POLL_MILLIS = 100;
 
     private final RemoteCommand command;
+    private final List<NodeClient> nodes;
     private final String service;
     private final Duration lease;
-    private List<NodeClient> nodes;
     private volatile boolean canceled;
 
     private record Described(NodeClient node, ObjectNode placement) {}
@@ -53,7 +52,7 @@ final class ServiceBackup {
         int shards = described.placement().path("shards").size();
         List<String> groups = BackupManifest.groupNames(service, shards);
         try (BackupDirectory directory = BackupDirectory.open(out, service)) {
-            ReplicaDownloads downloads = locate(groups);
+            ReplicaDownloads downloads = new ReplicaDownloads(nodes, groups, this::remaining);
             requireCovered(downloads, described.placement(), groups);
             // The map is not part of the cut, because a restore uses only its identity.
             BackupInfo map = downloads.download(groups.get(shards), directory);
@@ -80,23 +79,6 @@ final class ServiceBackup {
             downloads.reportStored(infos, command.output);
             return manifest;
         }
-    }
-
-    /** Looks beyond the listed nodes only if they cannot provide the backup. */
-    private ReplicaDownloads locate(List<String> groups) {
-        ReplicaDownloads listed = new ReplicaDownloads(nodes, groups, this::remaining);
-        if (groups.stream().allMatch(listed::covers) || !command.connection.discoversIfNeeded()) {
-            return listed;
-        }
-        try {
-            nodes = new MemberDiscovery(nodes).all();
-        } catch (CommandException failure) {
-            command.progress("Cannot find the other nodes. " + failure.getMessage());
-            return listed;
-        }
-        command.progress("The listed nodes lack some groups. Using "
-                + nodes.stream().map(NodeClient::url).collect(Collectors.joining(",")) + ".");
-        return new ReplicaDownloads(nodes, groups, this::remaining);
     }
 
     private Described describe(NodeClient node) {
@@ -126,7 +108,7 @@ final class ServiceBackup {
                         "unknown_group",
                         "Group " + groups.get(i) + " has its replicas on " + RemoteCommand.names(voters)
                                 + ", and none of them answers at a known URL." + downloads.failures()
-                                + " List all nodes in --url, separated by commas.");
+                                + " List all nodes in --url, separated by commas, or add --discover.");
             }
         }
     }

@@ -59,7 +59,7 @@ final class DiscoverIT {
                 nodes.run("n2", "status --discover --wait --timeout 50s --group", group)
                         .exits(0);
             }
-            nodes.run("n2", "backup --out", root.resolve("backup")).exits(0);
+            nodes.run("n2", "backup --discover --out", root.resolve("backup")).exits(0);
 
             CommandRun.of("check-backup", root.resolve("backup")).exits(0);
         }

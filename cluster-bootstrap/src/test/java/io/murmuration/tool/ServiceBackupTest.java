@@ -220,20 +220,17 @@ final class ServiceBackupTest {
     }
 
     @Test
-    void looksForOtherNodesOnlyIfTheListedOnesLackAGroup() {
+    void contactsAnUnlistedNodeOnlyWithDiscover() {
         String url = "http://127.0.0.1:" + server.getAddress().getPort();
         serve("n1/nodes", "{'node': 'n1', 'others': [{'node': 'n2', 'url': '" + url + "/n2'}]}");
         serve("n2/services", "{'node': 'n2'}");
 
         backUp().exits(0);
-        CommandRun.of("backup", "--no-discover", "--out", out, "--url", url + "/n1")
-                .exits(2);
+        CommandRun.of("backup", "--out", out, "--url", url + "/n1").exits(2);
         assertThat(requests).doesNotContain("n1/nodes");
 
-        assertThat(CommandRun.of("backup", "--out", out, "--url", url + "/n1")
-                        .exits(0)
-                        .err())
-                .contains(url + "/n2");
+        CommandRun.of("backup", "--discover", "--out", out, "--url", url + "/n1")
+                .exits(0);
         assertThat(requests.subList(requests.indexOf("n1/nodes"), requests.size()))
                 .contains("n2/backups/1");
     }
