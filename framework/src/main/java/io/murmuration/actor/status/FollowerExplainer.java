@@ -137,8 +137,9 @@ record FollowerExplainer(
             String node = follower.peer().node();
             return intactQuorum
                     ? ". To replace that replica, " + Remedy.forceErase(node) + "." + Remedy.thenReplace(node)
-                    : ". The other voters are no quorum, so erase nothing, and keep all data directories. It counts"
-                            + " again after the next election; restart this node to cause one.";
+                    : ". The other voters are no quorum, so erase nothing: this node may hold the only copy of"
+                            + " acknowledged commands. Stop the members that have lost entries, because they can elect"
+                            + " a leader without it, and put their newest disks back.";
         }
         if (silence() >= SILENT_TIMEOUTS * timeout) {
             return ". Check that it is running, has started this group and is reachable from this node.";

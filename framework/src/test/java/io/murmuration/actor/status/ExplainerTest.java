@@ -260,7 +260,7 @@ class ExplainerTest {
         assertThat(situation.sentences(Kind.MEMBER_BEHIND))
                 .hasSize(3)
                 .allSatisfy(sentence ->
-                        assertThat(sentence).contains("erase nothing").doesNotContain("murmuration erase"));
+                        assertThat(sentence).contains("erase nothing").doesNotContain("murmuration erase", "restart"));
     }
 
     @Test

@@ -303,6 +303,20 @@ class PeerMonitorTest {
     }
 
     @Test
+    void aRecoveryNeverYieldsToItsOwnPredecessor() {
+        UUID first = new UUID(3, 3);
+        Predecessors both = Predecessors.NONE.recovering(first).recovering(OTHER);
+        PeerMonitor monitor = monitor(members("n1"), members("n1").withPredecessors(both));
+        Peer from = new Peer("n2", OTHER);
+        Members old = others("n2", "n3");
+
+        monitor.on(from, OTHER, new FoundingRpc.Supersedes(first, old), 0);
+        monitor.on(from, OTHER, new FoundingRpc.Leads(OTHER, old, new EntryId(20, 4), Lineage.EMPTY), 0);
+
+        assertThat(effects).containsOnly("n2 Supersedes");
+    }
+
+    @Test
     void aMajorityIsLostOnlyIfItsNodesAnswerWithEmptyDisks() {
         Members three = members("n1", "n2", "n3");
         PeerMonitor monitor = monitor(three, three);
