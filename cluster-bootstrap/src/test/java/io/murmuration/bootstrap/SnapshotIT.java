@@ -146,6 +146,9 @@ final class SnapshotIT {
             nodes.all().forEach(node -> load(node, "all"));
             awaitNewSnapshot(leader);
             List<String> sums = sums();
+            // So would one that is behind the leader's newest snapshot when it is killed, as happens under full load.
+            loads.forEach(load -> load.slow(true));
+            nodes.others(leader).forEach(node -> awaitCaughtUp(node, leader));
 
             nodes.all().forEach(JvmNode::kill);
             loads.forEach(load -> load.stop(LONG));
