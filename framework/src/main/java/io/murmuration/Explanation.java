@@ -1,5 +1,6 @@
 package io.murmuration;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -22,14 +23,16 @@ public record Explanation(String group, String node, String summary, List<Findin
      * Returns whether this node found the group healthy.
      *
      * @return true if there are no findings
+     * @since 0.3.0
      */
-    public boolean well() {
+    @JsonIgnore
+    public boolean isHealthy() {
         return findings.isEmpty();
     }
 
     /**
      * Returns whether this node found the replicas healthy, although an effect may be failing, for example. Use this
-     * instead of {@link #well} to decide whether a rolling restart may continue.
+     * instead of {@link #isHealthy} to decide whether a rolling restart may continue.
      *
      * @return true if no finding {@linkplain Finding.Kind#affectsReplication affects replication}
      * @since 0.2.0
@@ -42,10 +45,31 @@ public record Explanation(String group, String node, String summary, List<Findin
      * Formats the findings for an operator.
      *
      * @return one line per finding, or a line with the summary if there are none
+     * @since 0.3.0
      */
-    public String words() {
-        return well()
+    public String describe() {
+        return isHealthy()
                 ? "Node " + node + " found no problems: " + summary
-                : findings.stream().map(Finding::sentence).collect(Collectors.joining("\n"));
+                : findings.stream().map(Finding::message).collect(Collectors.joining("\n"));
+    }
+
+    /**
+     * {@return {@link #isHealthy}}
+     *
+     * @deprecated Renamed to {@link #isHealthy}.
+     */
+    @Deprecated(since = "0.3.0")
+    public boolean well() {
+        return isHealthy();
+    }
+
+    /**
+     * {@return {@link #describe}}
+     *
+     * @deprecated Renamed to {@link #describe}.
+     */
+    @Deprecated(since = "0.3.0")
+    public String words() {
+        return describe();
     }
 }

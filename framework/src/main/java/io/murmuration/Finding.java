@@ -11,6 +11,46 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1.0
  */
 public record Finding(Kind kind, @Nullable String about, String sentence) {
+    /**
+     * {@return the node that the problem concerns, or null if it concerns the group or the reporting node}
+     *
+     * @since 0.3.0
+     */
+    public @Nullable String node() {
+        return about;
+    }
+
+    /**
+     * {@return {@link #node}}
+     *
+     * @deprecated Renamed to {@link #node}.
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public @Nullable String about() {
+        return about;
+    }
+
+    /**
+     * {@return the problem, the relevant values and the remedy}
+     *
+     * @since 0.3.0
+     */
+    public String message() {
+        return sentence;
+    }
+
+    /**
+     * {@return {@link #message}}
+     *
+     * @deprecated Renamed to {@link #message}.
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public String sentence() {
+        return sentence;
+    }
+
     /** The categories of problems. */
     public enum Kind {
         /** The replica is not running on this node, or is not participating yet. */

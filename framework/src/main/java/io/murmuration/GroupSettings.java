@@ -232,6 +232,66 @@ public record GroupSettings(
                         + " to at least " + (FRAME_BYTES_MIN >> 10) + " KiB on all nodes (the default is 256 KiB).");
     }
 
+    /**
+     * {@return the names of the initial members}
+     *
+     * @since 0.3.0
+     */
+    public List<String> initialMembers() {
+        return founders;
+    }
+
+    /**
+     * {@return {@link #initialMembers}}
+     *
+     * @deprecated Renamed to {@link #initialMembers}.
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public List<String> founders() {
+        return founders;
+    }
+
+    /**
+     * {@return whether this node may bootstrap the group}
+     *
+     * @since 0.3.0
+     */
+    public boolean mayBootstrap() {
+        return mayFound;
+    }
+
+    /**
+     * {@return {@link #mayBootstrap}}
+     *
+     * @deprecated Renamed to {@link #mayBootstrap}.
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public boolean mayFound() {
+        return mayFound;
+    }
+
+    /**
+     * {@return whether this process was started to bootstrap its groups, and refuses those that it already has}
+     *
+     * @since 0.3.0
+     */
+    public boolean bootstrapsOnce() {
+        return foundsOnce;
+    }
+
+    /**
+     * {@return {@link #bootstrapsOnce}}
+     *
+     * @deprecated Renamed to {@link #bootstrapsOnce}.
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public boolean foundsOnce() {
+        return foundsOnce;
+    }
+
     private static GroupSettings read(Config config) {
         String found = config.getString("murmuration.found");
         require(

@@ -32,19 +32,31 @@ import java.util.concurrent.CompletionStage;
  * @since 0.1.0
  */
 public interface Membership {
-    /** The default timeout of a membership change. It is long because a learner may have to fetch a large state. */
-    Duration PATIENCE = Duration.ofMinutes(5);
+    /**
+     * The default timeout of a membership change. It is long because a learner may have to fetch a large state.
+     *
+     * @since 0.3.0
+     */
+    Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
     /**
-     * Adds a node as a voter, with the {@linkplain #PATIENCE default timeout}. The node must have started this group,
-     * either with an empty disk or with the disk that it had as a member. The request is declined if the node does not
-     * respond within 20 election timeouts.
+     * The default timeout of a membership change.
+     *
+     * @deprecated Renamed to {@link #DEFAULT_TIMEOUT}.
+     */
+    @Deprecated(since = "0.3.0")
+    Duration PATIENCE = DEFAULT_TIMEOUT;
+
+    /**
+     * Adds a node as a voter, with the {@linkplain #DEFAULT_TIMEOUT default timeout}. The node must have started this
+     * group, either with an empty disk or with the disk that it had as a member. The request is declined if the node
+     * does not respond within 20 election timeouts.
      *
      * @param node the node's name ({@code murmuration.node})
      * @return the new configuration
      */
     default CompletionStage<MembersView> add(String node) {
-        return add(List.of(node), PATIENCE);
+        return add(List.of(node), DEFAULT_TIMEOUT);
     }
 
     /**
@@ -57,15 +69,15 @@ public interface Membership {
     CompletionStage<MembersView> add(Collection<String> nodes, Duration timeout);
 
     /**
-     * Removes a voter or learner, with the {@linkplain #PATIENCE default timeout}. A leader that is removed transfers
-     * leadership when the change is committed. The removed node reports the removal in its status, and can be stopped
-     * once the returned stage has completed.
+     * Removes a voter or learner, with the {@linkplain #DEFAULT_TIMEOUT default timeout}. A leader that is removed
+     * transfers leadership when the change is committed. The removed node reports the removal in its status, and can be
+     * stopped once the returned stage has completed.
      *
      * @param node the node's name
      * @return the new configuration
      */
     default CompletionStage<MembersView> remove(String node) {
-        return remove(List.of(node), PATIENCE);
+        return remove(List.of(node), DEFAULT_TIMEOUT);
     }
 
     /**
@@ -79,15 +91,15 @@ public interface Membership {
 
     /**
      * Replaces a voter that has lost its disk with the node that now runs under the same name, with the
-     * {@linkplain #PATIENCE default timeout}. The old incarnation is removed, and the new one joins as a learner and
-     * then becomes a voter. Nothing changes if the disk was not lost. With {@code murmuration.replace-lost =
+     * {@linkplain #DEFAULT_TIMEOUT default timeout}. The old incarnation is removed, and the new one joins as a learner
+     * and then becomes a voter. Nothing changes if the disk was not lost. With {@code murmuration.replace-lost =
      * automatic}, the leader does this without a request.
      *
      * @param node the name of a voter
      * @return the new configuration
      */
     default CompletionStage<MembersView> replace(String node) {
-        return replace(node, PATIENCE);
+        return replace(node, DEFAULT_TIMEOUT);
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.murmuration;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.murmuration.actor.codec.GroupCodec;
 import io.murmuration.actor.group.RemovalRule;
 import io.murmuration.actor.node.NodeRuntime;
+import io.murmuration.codec.GroupCodec;
 import io.murmuration.core.model.Codec;
 import java.util.Collection;
 import java.util.List;

@@ -191,4 +191,24 @@ public record Status(
                 group, groupId, node, role, term, leader, last, durable, commit, applied, snapshot, logBytes, members,
                 outgoing, learners, change, matched, why, 0);
     }
+
+    /**
+     * {@return why there is no leader, or why this replica is not participating; null if it is healthy}
+     *
+     * @since 0.3.0
+     */
+    public @Nullable String problem() {
+        return why;
+    }
+
+    /**
+     * {@return {@link #problem}}
+     *
+     * @deprecated Renamed to {@link #problem}.
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public @Nullable String why() {
+        return why;
+    }
 }

@@ -29,6 +29,7 @@ import java.util.regex.Pattern;
 @AnalyzeClasses(packages = "io.murmuration", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {
     private static final String ACTOR = "io.murmuration.actor";
+    private static final String CODEC = "io.murmuration.codec";
     private static final String CORE = "io.murmuration.core..";
     private static final String MACHINE = "io.murmuration.machine..";
     private static final String TOP = "io.murmuration";
@@ -57,7 +58,10 @@ final class ArchitectureTest {
             .should(importOnlyWhatACoreMay())
             .allowEmptyShould(true);
 
-    /** Each package of {@code actor}, with those that it may use. {@code node} is the top and may use all. */
+    /**
+     * Each package of {@code actor} and {@code codec}, with those that it may use. {@code node} is the top and may use
+     * all.
+     */
     @ArchTest
     static final ArchRule actorPackagesDependInOneDirection = Architectures.layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
@@ -69,9 +73,9 @@ final class ArchitectureTest {
             .layer("dispatch")
             .definedBy(ACTOR + ".dispatch")
             .layer("cbor")
-            .definedBy(ACTOR + ".cbor")
+            .definedBy(CODEC + ".cbor", ACTOR + ".cbor")
             .layer("codec")
-            .definedBy(ACTOR + ".codec")
+            .definedBy(CODEC)
             .layer("driver")
             .definedBy(ACTOR + ".driver")
             .layer("format")
@@ -142,20 +146,20 @@ final class ArchitectureTest {
             .allowEmptyShould(true);
 
     @ArchTest
-    static final ArchRule onlyShellsAndTheirCallersTouchPekko = noClasses()
+    static final ArchRule onlyActorsTheCodecAndTheApiUsePekko = noClasses()
             .that()
-            .resideOutsideOfPackages(TOP, TOP + ".spi", ACTOR, ACTOR + "..")
+            .resideOutsideOfPackages(TOP, TOP + ".spi", ACTOR + "..", CODEC + "..")
             .should()
             .dependOnClassesThat(resideInAnyPackage("org.apache.pekko..", "scala..", "com.typesafe.."))
-            .because("rules are pure and Pekko is the shells' business")
+            .because("the cores must run without Pekko")
             .allowEmptyShould(true);
 
     @ArchTest
-    static final ArchRule shellsDoNotCallTheirUsers = noClasses()
+    static final ArchRule coresDoNotDependOnTheLayersAboveThem = noClasses()
             .that()
             .resideInAnyPackage(CORE, MACHINE)
             .should()
-            .dependOnClassesThat(resideInAnyPackage(TOP, ACTOR, ACTOR + ".."))
+            .dependOnClassesThat(resideInAnyPackage(TOP, ACTOR + "..", CODEC + ".."))
             .because("dependencies run from the top to the core")
             .allowEmptyShould(true);
 
@@ -201,11 +205,11 @@ final class ArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage("java.util.concurrent.."))
             .orShould()
             .dependOnClassesThat(named("java.lang.Thread", "java.lang.ThreadLocal", "java.util.Timer"))
-            .because("a core is called by one actor and calls nobody")
+            .because("each core is confined to one actor")
             .allowEmptyShould(true);
 
     @ArchTest
-    static final ArchRule coresReachNothingOutside = noClasses()
+    static final ArchRule coresPerformNoIo = noClasses()
             .that()
             .resideInAPackage(CORE)
             .should()
@@ -223,7 +227,7 @@ final class ArchitectureTest {
 
     /** Pekko keeps delivering messages after a fatal Error, when the actor's state may be half updated. */
     @ArchTest
-    static final ArchRule whatAnErrorHasInterruptedHandlesNothingMore = classes()
+    static final ArchRule actorsHandleNoMessageAfterAFatalError = classes()
             .that(named(
                     ACTOR + ".gateway.Gateway",
                     ACTOR + ".group.ReplicaActors",
@@ -232,7 +236,7 @@ final class ArchitectureTest {
             .should()
             .callMethodWhere(callsAnyOf(ACTOR + ".dispatch.FatalErrorGuard", Set.of("of"))
                     .or(callsAnyOf(ACTOR + ".dispatch.FatalErrorGuard$Guard", Set.of("run"))))
-            .because("they, or the actors that they start, say what other nodes and disks rely on");
+            .because("other nodes and the disks rely on what they and their children send");
 
     private ArchitectureTest() {}
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the code samples of the pages on membership, troubleshooting, reads and multiple groups. */
 final class GroupSamplesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final ActorTestKit KIT = ActorTestKit.create("samples", config());
 
     sealed interface Change extends Command<Long> permits Add {}
@@ -56,7 +56,7 @@ final class GroupSamplesTest {
 
     private static <T> T join(CompletionStage<T> stage) {
         return stage.toCompletableFuture()
-                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 
@@ -73,18 +73,18 @@ final class GroupSamplesTest {
     // sample set ends
 
     @Test
-    void membersThatAreSoAlreadyAreSettledAtOnce() {
+    void settingTheCurrentMembersSucceedsWithoutAChange() {
         Replica<Long> counter = start("settled");
 
         assertThat(join(make(counter, List.of("n1")))).isEqualTo("The voters are [n1].");
     }
 
     @Test
-    void aNodeThatNeverAnswersIsDeclinedAndTheStatusSaysWhatIsWaitedFor() {
+    void addingASilentNodeIsDeclinedAndTheStatusShowsTheWait() {
         Replica<Long> counter = start("declined");
 
         AtomicReference<CompletionStage<String>> said = new AtomicReference<>(make(counter, List.of("n1", "n2")));
-        Awaitility.await().atMost(PATIENCE).until(() -> {
+        Awaitility.await().atMost(TIMEOUT).until(() -> {
             orderAgainIfGivenUp(counter, said);
             // sample change begins
             CompletionStage<String> waitsFor =
@@ -96,7 +96,7 @@ final class GroupSamplesTest {
 
         assertThat(join(said.get())).startsWith("Nothing was changed: n2 did not answer");
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> join(counter.status()).members().equals(List.of("n1")));
     }
 
@@ -111,20 +111,20 @@ final class GroupSamplesTest {
     CompletionStage<List<String>> whatIsWrong(Replica<?> replica) {
         return replica.explain()
                 .thenApply(said -> said.findings().stream() // none if all is well
-                        .map(finding -> finding.kind() + ": " + finding.sentence())
+                        .map(finding -> finding.kind() + ": " + finding.message())
                         .toList());
     }
     // sample explain ends
 
     @Test
-    void explainsWhatIsWaitedFor() {
+    void explainReportsWhatAMembershipChangeWaitsFor() {
         Replica<Long> counter = start("explained");
-        Awaitility.await().atMost(PATIENCE).until(() -> join(counter.explain()).well());
+        Awaitility.await().atMost(TIMEOUT).until(() -> join(counter.explain()).isHealthy());
 
         AtomicReference<CompletionStage<String>> said = new AtomicReference<>(make(counter, List.of("n1", "n2")));
 
         String waits = "To set the members to n1, n2: Waiting for a reply from n2, which must start this group.";
-        Awaitility.await().atMost(PATIENCE).until(() -> {
+        Awaitility.await().atMost(TIMEOUT).until(() -> {
             orderAgainIfGivenUp(counter, said);
             return join(whatIsWrong(counter)).contains("MEMBERS_CHANGING: " + waits);
         });
@@ -134,7 +134,7 @@ final class GroupSamplesTest {
     @Test
     void readsWhatWasAcknowledged() {
         Replica<Long> counter = start("reads");
-        join(counter.ask(new Add(5), PATIENCE));
+        join(counter.ask(new Add(5), TIMEOUT));
 
         // sample reads begins
         CompletionStage<Long> now = counter.read(count -> count); // linearizable
@@ -161,7 +161,7 @@ final class GroupSamplesTest {
 
         join(stopped);
         assertThat(node.replicas()).containsAll(branches.subList(1, 3)).doesNotContain(branches.get(0));
-        assertThat(join(branches.get(2).ask(new Add(7), PATIENCE))).isEqualTo(7);
-        assertThat(join(start("branch-oslo").ask(new Add(3), PATIENCE))).isEqualTo(3);
+        assertThat(join(branches.get(2).ask(new Add(7), TIMEOUT))).isEqualTo(7);
+        assertThat(join(start("branch-oslo").ask(new Add(3), TIMEOUT))).isEqualTo(3);
     }
 }

@@ -21,11 +21,11 @@ class GroupSettingsTest {
 
         assertThat(settings.electionTimeout().toMillis()).isEqualTo(500);
         assertThat(settings.commandBytesMax()).isEqualTo(131_072);
-        assertThat(settings.mayFound()).isTrue();
+        assertThat(settings.mayBootstrap()).isTrue();
     }
 
     @Test
-    void letsTheHistoryForThoseWhoWatchBeSwitchedOff() {
+    void zeroDisablesTheWatchHistory() {
         assertThat(with("").watchBytesMax()).isEqualTo(16 << 20);
         assertThat(with("murmuration.watch-bytes-max = 0").watchBytesMax()).isZero();
     }

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Timers and effects under overload and redeployment, on a real single-node group. */
 class PendingWorkTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration HOUR = Duration.ofHours(1);
 
     private static ActorTestKit kit;
@@ -119,7 +119,7 @@ class PendingWorkTest {
     private static List<String> findings(Replica<String> replica, Finding.Kind kind) {
         return result(replica.explain()).findings().stream()
                 .filter(finding -> finding.kind() == kind)
-                .map(Finding::sentence)
+                .map(Finding::message)
                 .toList();
     }
 
@@ -147,7 +147,7 @@ class PendingWorkTest {
         List<String> keys = List.of("", " ", "a/b", "k".repeat(300), "k".repeat(100_000), "\ud800", "\udc00", "\0");
         Replica<String> first = start(group);
         keys.forEach(key -> result(first.ask(new Remind(List.of(key), HOUR))));
-        result(first.snapshot(PATIENCE));
+        result(first.snapshot(TIMEOUT));
         PendingWork pending = restart(group, false).pendingWork();
 
         List<Timer> listed = new ArrayList<>();
@@ -155,14 +155,14 @@ class PendingWorkTest {
         do {
             Page<Timer> page = result(pending.timers(position, 3));
             listed.addAll(page.items());
-            result(pending.discardTimer(page.items().get(0).id(), PATIENCE));
+            result(pending.discardTimer(page.items().get(0).id(), TIMEOUT));
             position = page.next();
         } while (position != null);
 
         assertThat(listed).extracting(Timer::id).hasSameSizeAs(keys).doesNotHaveDuplicates();
         assertThat(listed).allSatisfy(timer -> assertThat(timer.dueIn()).isBetween(HOUR.minusMinutes(5), HOUR));
         assertThat(result(pending.timers(null, 1)).total()).isEqualTo(keys.size() - 3);
-        assertThatThrownBy(() -> result(pending.discardTimer("missing", PATIENCE)))
+        assertThatThrownBy(() -> result(pending.discardTimer("missing", TIMEOUT)))
                 .hasCauseInstanceOf(DeclinedException.class);
         assertThatThrownBy(() -> pending.timers("nonsense", 1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> pending.effects(null, 0)).isInstanceOf(IllegalArgumentException.class);
@@ -173,12 +173,12 @@ class PendingWorkTest {
         Group<String> group = group("check", reminders(), (mail, delivery) -> new CompletableFuture<>());
         Replica<String> first = start(group);
         result(first.ask("request", new Remind(List.of("old"), Duration.ZERO)));
-        await().atMost(PATIENCE).until(() -> effects(first).total() == 1);
+        await().atMost(TIMEOUT).until(() -> effects(first).total() == 1);
         result(first.ask(new Remind(List.of("old", "new"), HOUR)));
-        result(first.snapshot(PATIENCE));
+        result(first.snapshot(TIMEOUT));
 
         Replica<String> strict = restart(group, true);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(findings(strict, Finding.Kind.UNREADABLE_VALUES))
                         .singleElement()
                         .asString()
@@ -187,8 +187,8 @@ class PendingWorkTest {
                 .filteredOn(timer -> timer.error() != null)
                 .extracting(Timer::id)
                 .containsExactly("old");
-        result(strict.pendingWork().discardTimer("old", PATIENCE));
-        result(strict.pendingWork().discardEffect(effects(strict).items().get(0).id(), PATIENCE));
+        result(strict.pendingWork().discardTimer("old", TIMEOUT));
+        result(strict.pendingWork().discardEffect(effects(strict).items().get(0).id(), TIMEOUT));
         assertThat(findings(strict, Finding.Kind.UNREADABLE_VALUES).get(0)).contains("timers 0, effects 0, replies");
 
         assertThat(findings(restart(group, false), Finding.Kind.UNREADABLE_VALUES))
@@ -209,7 +209,7 @@ class PendingWorkTest {
 
         result(replica.ask(new Remind(List.of("hello"), Duration.ZERO)));
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> result(replica.<String>read(state -> state)), "hello: java.io.IOException: no 3"::equals);
         assertThat(effects(replica).total()).isZero();
     }
@@ -231,13 +231,13 @@ class PendingWorkTest {
                     .toList();
             result(replica.ask(new Remind(keys, Duration.ZERO)));
         }
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
                         findings(replica, Finding.Kind.BACKLOG_FULL).toString().contains("100,000 parked"));
         long began = System.nanoTime();
         long index = timers(replica).index();
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> timers(replica).index() >= index + 3);
 

@@ -30,7 +30,7 @@ import org.pcollections.TreePMap;
 
 /** Runs small services with timers, effects, idempotency keys and rejections on a real single-node group. */
 class ServiceSamplesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Starts on first use, because HostileValuesTest loads only the state machines. */
     private static final class Node {
@@ -156,7 +156,7 @@ class ServiceSamplesTest {
     }
 
     private static <S> void awaitState(Replica<S> replica, S expected) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(result(replica.<S>read(state -> state))).isEqualTo(expected));
     }
@@ -186,7 +186,7 @@ class ServiceSamplesTest {
             throw new IllegalStateException("down");
         }));
         result(replica.ask(new Place("1")));
-        await().atMost(PATIENCE).until(() -> ids.size() >= 2);
+        await().atMost(TIMEOUT).until(() -> ids.size() >= 2);
 
         replica = restart(orders("orders", (id, order) -> CompletableFuture.completedFuture(id + ";")));
 
@@ -221,7 +221,7 @@ class ServiceSamplesTest {
         result(replica.ask(new Place("passes")));
 
         awaitState(replica, "passes");
-        await().atMost(PATIENCE).until(() -> interrupted.getCount() == 0);
+        await().atMost(TIMEOUT).until(() -> interrupted.getCount() == 0);
     }
 
     @Test

@@ -26,7 +26,8 @@ final class TidyTest {
             List.of("framework/", "persistence/", "sharding/", "cluster-bootstrap/", "testkit/", "chaos/");
 
     /** Packages whose types are public only so that their neighbors can use them. */
-    private static final Pattern INTERNAL = Pattern.compile("/io/murmuration/(actor|sharding/\\w+|testkit/sim/\\w+)/");
+    private static final Pattern INTERNAL = Pattern.compile(
+            "/io/murmuration/(actor|codec|core|bootstrap/(admin|health)|(persistence|sharding|testkit/sim|tool)/\\w+)/");
 
     private static final Pattern LINK = Pattern.compile("\\]\\(<?([^)\\s>]+)|^\\[[^\\]]+\\]: (\\S+)");
 
@@ -90,7 +91,7 @@ final class TidyTest {
     }
 
     @Test
-    void sleepsInNoTest() {
+    void noTestSleeps() {
         assertThat(TEST_SOURCES.sleeps()).isEmpty();
     }
 
@@ -126,7 +127,7 @@ final class TidyTest {
     }
 
     @Test
-    void namesNoFolderOfOneMachine() {
+    void containsNoMachineSpecificPath() {
         assertThat(linesWith(MACHINE_PATH)).isEmpty();
     }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the code samples of the page on streams. */
 class WatchSamplesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final ActorTestKit KIT = ActorTestKit.create("samples", config());
 
     sealed interface Change extends Command<Long> {}
@@ -63,7 +63,7 @@ class WatchSamplesTest {
     }
 
     private static void ask(Replica<Long> replica, Command<Long> command) {
-        replica.ask(command, PATIENCE)
+        replica.ask(command, TIMEOUT)
                 .toCompletableFuture()
                 .orTimeout(60, TimeUnit.SECONDS)
                 .join();
@@ -71,7 +71,7 @@ class WatchSamplesTest {
 
     private void sees(Object... expected) {
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(List.copyOf(seen)).containsExactly(expected));
     }
 
@@ -94,7 +94,7 @@ class WatchSamplesTest {
         ask(counter, new Add(5));
         ask(counter, new Reset());
         ask(counter, new Add(7));
-        Awaitility.await().atMost(PATIENCE).until(() -> seen.size() == 2);
+        Awaitility.await().atMost(TIMEOUT).until(() -> seen.size() == 2);
         assertThat(seen.toString()).contains("5 more make 5", "7 more make 7");
     }
 
@@ -115,7 +115,7 @@ class WatchSamplesTest {
     // sample states ends
 
     @Test
-    void foldsAlong() {
+    void derivesEveryStateByFoldingTheWatchedCommands() {
         Replica<Long> counter = start("states");
         ask(counter, new Add(5));
 
@@ -136,14 +136,14 @@ class WatchSamplesTest {
         // sample shared ends
 
         shared.map(Changed::command).runForeach(seen::add, system);
-        Awaitility.await().atMost(PATIENCE).until(() -> {
+        Awaitility.await().atMost(TIMEOUT).until(() -> {
             ask(counter, new Add(7));
             return seen.contains(new Add(7));
         });
     }
 
     @Test
-    void showsTheNewestStateAndWhoLeads() {
+    void showsTheNewestStateAndTheLeader() {
         Replica<Long> counter = start("newest");
         Queue<String> leaders = new ConcurrentLinkedQueue<>();
 
@@ -153,6 +153,6 @@ class WatchSamplesTest {
                 .runForeach(leaders::add, system);
 
         ask(counter, new Add(5));
-        Awaitility.await().atMost(PATIENCE).until(() -> seen.contains(5L) && leaders.contains("n1 leads"));
+        Awaitility.await().atMost(TIMEOUT).until(() -> seen.contains(5L) && leaders.contains("n1 leads"));
     }
 }

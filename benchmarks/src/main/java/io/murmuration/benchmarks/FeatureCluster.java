@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 
 /** Sends requests to running {@link FeatureNode}s and checks the results. The first node leads and generates load. */
 final class FeatureCluster {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int SLICE_MILLIS = 500;
     private static final int IDS_PER_COMMAND = 1_000;
 
@@ -41,13 +41,13 @@ final class FeatureCluster {
     }
 
     static long number(JvmNode node, String request) throws Exception {
-        String answer = node.ask(request).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        String answer = node.ask(request).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         check(!answer.startsWith("!"), node.name() + " failed at \"" + request + "\": " + answer);
         return Long.parseLong(answer);
     }
 
     Measured measured(String request) throws Exception {
-        Measured measured = CounterCluster.measured(leader.ask(request), PATIENCE);
+        Measured measured = CounterCluster.measured(leader.ask(request), TIMEOUT);
         check(
                 measured.failures() == 0,
                 measured.failures() + " failures in \"" + request + "\": " + measured.failure());
@@ -75,7 +75,7 @@ final class FeatureCluster {
         long answers = 0;
         CpuTimes before = CpuTimes.now(cluster.processes());
         do {
-            check(System.nanoTime() - before.at() < PATIENCE.toNanos(), "Group " + group + " takes no snapshot.");
+            check(System.nanoTime() - before.at() < TIMEOUT.toNanos(), "Group " + group + " takes no snapshot.");
             answers += measured(load.verb() + " " + group + " " + load.open() + " " + SLICE_MILLIS + " " + load.ids())
                     .answers();
         } while (!done.call());

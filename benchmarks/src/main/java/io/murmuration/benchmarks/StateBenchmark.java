@@ -172,7 +172,7 @@ final class StateBenchmark implements Callable<Integer> {
         replica.requestSnapshot();
         while (join(replica.status()).snapshot() < applied) {
             if (System.nanoTime() - start > TIMEOUT.toNanos()) {
-                throw new IllegalStateException(join(replica.explain()).words());
+                throw new IllegalStateException(join(replica.explain()).describe());
             }
             meanwhile.run();
         }

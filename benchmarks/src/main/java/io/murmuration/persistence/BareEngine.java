@@ -1,5 +1,10 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.LocalDisk;
+import io.murmuration.persistence.journal.AtomicAppend;
+import io.murmuration.persistence.journal.EventBytes;
+import io.murmuration.persistence.journal.Journal;
+import io.murmuration.persistence.journal.JournalSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

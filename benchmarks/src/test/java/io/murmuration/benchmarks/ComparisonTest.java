@@ -36,7 +36,7 @@ final class ComparisonTest {
     private final StringWriter errors = new StringWriter();
 
     @Test
-    void dividesOursByTheirsAndLetsEachGoFirst() throws Exception {
+    void reportsRatiosOfOursToTheirsAndAlternatesWhichRunsFirst() throws Exception {
         assertThat(run("slow")).isZero();
 
         JsonNode pair = pairs().get(0);
@@ -76,7 +76,7 @@ final class ComparisonTest {
     }
 
     @Test
-    void keepsWhatWasMeasuredBeforeADriverEnded() throws Exception {
+    void keepsEarlierResultsWhenADriverExits() throws Exception {
         assertThat(run("slow,absent")).isOne();
 
         assertThat(pairs()).hasSize(1);

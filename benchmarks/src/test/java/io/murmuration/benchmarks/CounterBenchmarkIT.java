@@ -63,7 +63,7 @@ final class CounterBenchmarkIT {
     }
 
     @Test
-    void measuresInTheProcessOfAFollowerAndMarksWhatWasDisturbed() throws Exception {
+    void measuresFromAFollowerAndMarksDisturbedWindows() throws Exception {
         JsonNode report =
                 run("--from=follower", "--operations=add,local", "--outstanding=16", "--heap=256m", "--others-max=-2");
 
@@ -77,7 +77,7 @@ final class CounterBenchmarkIT {
     }
 
     @Test
-    void sharesTheLoadAmongGroupsAndMakesHalfOfIt() throws Exception {
+    void spreadsTheLoadOverGroupsAndAlsoMeasuresAtHalfLoad() throws Exception {
         JsonNode report = run("--groups=3", "--half", "--operations=mix:50", "--outstanding=8");
 
         assertThat(report.get("windows")).hasSize(2).allSatisfy(window -> {
@@ -92,7 +92,7 @@ final class CounterBenchmarkIT {
     }
 
     @Test
-    void letsClustersAndThoseWhoAskThemTakeTurns() throws Exception {
+    void alternatesBetweenClusterSizesAndClientPlacements() throws Exception {
         JsonNode report = run("--nodes=1,2", "--together", "--from=leader,all", "--operations=read", "--outstanding=1");
 
         assertThat(report.get("windows"))

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class CountersTest {
     @Test
-    void countsAsAMapDoesAndKeepsWhatWas() throws Exception {
+    void countsLikeAMapAndLeavesEarlierStatesUnchanged() throws Exception {
         Random random = new Random(1);
         Map<Long, Long> expected = new HashMap<>();
         Counters counters = Counters.none();

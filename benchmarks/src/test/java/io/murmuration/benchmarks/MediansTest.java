@@ -30,7 +30,7 @@ final class MediansTest {
     }
 
     @Test
-    void takesEachFigureByItself() {
+    void computesTheMedianOfEachFigureSeparately() {
         List<Medians> medians = Medians.of(List.of(
                 window(ADD, 300, 50, false),
                 window(READ, 7, 8, true),
@@ -44,7 +44,7 @@ final class MediansTest {
     }
 
     @Test
-    void takesTheWorseOfTheTwoInTheMiddle() {
+    void takesTheWorseMiddleValueOfAnEvenCount() {
         List<Medians> medians = Medians.of(List.of(
                 window(ADD, 400, 10, false),
                 window(ADD, 300, 20, false),

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class OperationTest {
     @ParameterizedTest
     @CsvSource({"add, 0", "mix:1, 1", "mix:50, 50", "mix, 90", "mix:99, 99", "read, 100", "local, 100"})
-    void readsAsManyOfAHundredInARowAsItSays(String name, int reads) {
+    void everyHundredOperationsContainTheConfiguredShareOfReads(String name, int reads) {
         Operation operation = Operation.of(name);
 
         // Also after the numbers have overflowed.
@@ -35,7 +35,7 @@ final class OperationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "write", "mix:0", "mix:100", "mix:-5", "mix:x"})
-    void refusesOthers(String name) {
+    void refusesUnknownOperations(String name) {
         assertThatThrownBy(() -> Operation.of(name))
                 .hasMessageContaining("Unknown operation \"" + name + "\". Use add, read, local, mix");
     }

@@ -130,7 +130,7 @@ final class ChaosNode {
                         .thenApply(read -> "ok " + read.index() + " " + read.value())
                         .exceptionally(ChaosNode::failed);
             case "status" -> replica.status().thenApply(NodeStatus::line);
-            case "explain" -> replica.explain().thenApply(Explanation::words);
+            case "explain" -> replica.explain().thenApply(Explanation::describe);
             case "snapshot" -> replica.snapshot(timeout).thenApply(String::valueOf);
             case "add" -> replica.members().add(List.of(argument), timeout).thenApply(done -> names(done.voters()));
             case "remove" ->

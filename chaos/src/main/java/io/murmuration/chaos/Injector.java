@@ -287,10 +287,10 @@ final class Injector {
         var unused = change(targets.last(), "drain", node);
         hold(step);
         if (!nodes.await(
-                Nodes.PATIENCE,
+                Nodes.TIMEOUT,
                 () -> nodes.answer(targets.last(), "state", ATTEMPT, node).equals(Optional.of("DRAINED")))) {
             throw new Violation(
-                    node + " was not drained within " + Nodes.PATIENCE.toSeconds() + " s." + recovery.explanations());
+                    node + " was not drained within " + Nodes.TIMEOUT.toSeconds() + " s." + recovery.explanations());
         }
         fault.confirm(true, "it was drained");
         unused = change(targets.last(), "cancel", node);
@@ -317,7 +317,7 @@ final class Injector {
     /** Repeats a membership request until it succeeds, and returns the voters. No other fault holds meanwhile. */
     private String change(String through, String verb, String node) {
         AtomicReference<String> answer = new AtomicReference<>("");
-        boolean done = nodes.await(Nodes.PATIENCE, () -> {
+        boolean done = nodes.await(Nodes.TIMEOUT, () -> {
             CompletableFuture<String> attempt = nodes.ask(through, verb, ATTEMPT, node);
             boolean succeeded = nodes.answer(attempt, ATTEMPT).isPresent();
             answer.set(attempt.getNow("no answer"));
@@ -325,7 +325,7 @@ final class Injector {
         });
         if (!done) {
             throw new Violation("The request to " + verb + " " + node + " did not succeed within "
-                    + Nodes.PATIENCE.toSeconds() + " s: " + answer + recovery.explanations());
+                    + Nodes.TIMEOUT.toSeconds() + " s: " + answer + recovery.explanations());
         }
         return String.valueOf(answer.get());
     }

@@ -13,7 +13,7 @@ record NodeStatus(String role, long term, String leader, long commit, int voters
         boolean settled = status.outgoing().isEmpty() && status.learners().isEmpty();
         return status.role() + " " + status.term() + " " + Objects.requireNonNullElse(status.leader(), "nobody") + " "
                 + status.commit() + " " + (settled ? status.members().size() : 0) + " "
-                + Objects.requireNonNullElse(status.why(), "");
+                + Objects.requireNonNullElse(status.problem(), "");
     }
 
     static NodeStatus parse(String line) {

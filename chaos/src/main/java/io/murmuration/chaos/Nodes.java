@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Nodes {
     /** How long a node may take to start, and the group to recover. Generous, because the machine may be busy. */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
@@ -150,7 +150,7 @@ final class Nodes {
         for (String name : nodes) {
             Member member = member(name);
             try {
-                member.jvm.awaitReady(PATIENCE);
+                member.jvm.awaitReady(TIMEOUT);
             } catch (IllegalStateException notReady) {
                 throw new Violation("Process " + process(name) + " did not start. " + notReady.getMessage());
             }
@@ -166,7 +166,7 @@ final class Nodes {
             member(name).serving = false;
             member(name).jvm.handle().destroyForcibly();
         }
-        return nodes.stream().map(name -> member(name).jvm.awaitExit(PATIENCE)).toList();
+        return nodes.stream().map(name -> member(name).jvm.awaitExit(TIMEOUT)).toList();
     }
 
     void pause(String node) {
@@ -201,7 +201,7 @@ final class Nodes {
             member.sender.shutdown();
         }
         for (Member member : members.values()) {
-            if (!member.sender.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!member.sender.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IllegalStateException("A request to " + member.jvm.name() + " is still being sent.");
             }
         }
@@ -220,7 +220,7 @@ final class Nodes {
         members.forEach((name, member) -> {
             if (member.serving && !member.jvm.isRunning()) {
                 throw new Violation("Process " + process(name) + " exited without being killed by the run, with code "
-                        + member.jvm.awaitExit(PATIENCE) + ". See logs/" + process(name) + ".log.");
+                        + member.jvm.awaitExit(TIMEOUT) + ". See logs/" + process(name) + ".log.");
             }
         });
     }

@@ -32,9 +32,9 @@ final class Recovery {
 
     /** Waits until the group works, and returns its leader and term as a phrase. */
     String await() {
-        if (!nodes.await(Nodes.PATIENCE, this::works)) {
-            throw new Violation("The group did not recover within " + Nodes.PATIENCE.toSeconds()
-                    + " s without a fault: " + obstacle + explanations());
+        if (!nodes.await(Nodes.TIMEOUT, this::works)) {
+            throw new Violation("The group did not recover within " + Nodes.TIMEOUT.toSeconds() + " s without a fault: "
+                    + obstacle + explanations());
         }
         return leadership;
     }
@@ -72,13 +72,13 @@ final class Recovery {
     List<String> finishShards(int shards) {
         // A command moves between backlogs that are asked one after another, so one empty round proves nothing.
         AtomicInteger emptyRounds = new AtomicInteger();
-        boolean drained = nodes.await(Nodes.PATIENCE, () -> {
+        boolean drained = nodes.await(Nodes.TIMEOUT, () -> {
             boolean empty = nodes.names().stream()
                     .allMatch(node -> nodes.answer(node, "backlog", PROBE, "").equals(Optional.of("0")));
             return emptyRounds.updateAndGet(rounds -> empty ? rounds + 1 : 0) >= 10;
         });
         if (!drained) {
-            throw new Violation("Effects or sent commands are still pending after " + Nodes.PATIENCE.toSeconds()
+            throw new Violation("Effects or sent commands are still pending after " + Nodes.TIMEOUT.toSeconds()
                     + " s without a fault." + explanations());
         }
         List<String> ids = new ArrayList<>();
@@ -152,7 +152,7 @@ final class Recovery {
     }
 
     private String verify(String node, String shard) {
-        boolean decided = nodes.await(Nodes.PATIENCE, () -> {
+        boolean decided = nodes.await(Nodes.TIMEOUT, () -> {
             obstacle =
                     nodes.answer(node, "verify", Duration.ofSeconds(20), shard).orElse("incomplete no answer");
             return !obstacle.startsWith("incomplete");

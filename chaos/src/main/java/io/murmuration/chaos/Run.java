@@ -114,7 +114,7 @@ final class Run {
         try {
             Runtime.getRuntime().removeShutdownHook(new Thread(() -> {}));
         } catch (IllegalStateException exiting) {
-            LockSupport.parkNanos(Nodes.PATIENCE.toNanos());
+            LockSupport.parkNanos(Nodes.TIMEOUT.toNanos());
         }
     }
 
@@ -132,7 +132,7 @@ final class Run {
             clients.start(settings.rate());
             injectFaults(nodes, network, clients, recovery, stepsMax);
             clients.stop();
-            if (!nodes.await(Nodes.PATIENCE, () -> clients.inFlight() == 0)) {
+            if (!nodes.await(Nodes.TIMEOUT, () -> clients.inFlight() == 0)) {
                 throw new Violation(clients.inFlight() + " calls did not end at their deadline.");
             }
             recovery.await();
@@ -193,7 +193,7 @@ final class Run {
         for (String node : nodes.names()) {
             Duration age = nodes.age(node);
             if (age.compareTo(ageMin) >= 0) {
-                String measured = nodes.answer(node, "resources", Nodes.PATIENCE, "")
+                String measured = nodes.answer(node, "resources", Nodes.TIMEOUT, "")
                         .orElseThrow(() -> new IllegalStateException(node + " did not report its resources."));
                 findings.samples.add(Resources.parse(nodes.process(node), millis(), age.toMillis(), measured));
             }

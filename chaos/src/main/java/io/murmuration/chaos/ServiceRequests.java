@@ -50,7 +50,8 @@ final class ServiceRequests {
                 onShard(argument, replica -> replica.verify(timeout).thenApply(ChaosNode::verdict));
             case "explain" ->
                 onAll(Replica::explain)
-                        .thenApply(all -> all.stream().map(Explanation::words).collect(Collectors.joining(" ")));
+                        .thenApply(
+                                all -> all.stream().map(Explanation::describe).collect(Collectors.joining(" ")));
             case "snapshot" ->
                 onAll(replica -> replica.snapshot(timeout))
                         .thenApply(all -> String.valueOf(all.stream().reduce(0L, Math::max)));
@@ -77,9 +78,9 @@ final class ServiceRequests {
         String problem = placement.balanced() ? service.admin().local().problem() : placement.why();
         return onAll(Replica::status)
                 .thenApply(all -> all.stream()
-                        .filter(status -> status.why() != null
+                        .filter(status -> status.problem() != null
                                 || !List.of("leader", "follower").contains(status.role()))
-                        .map(status -> status.group() + " is " + status.role() + ". " + status.why())
+                        .map(status -> status.group() + " is " + status.role() + ". " + status.problem())
                         .findFirst()
                         .orElse(Objects.requireNonNullElse(problem, "ok " + placement.replicaMoves())));
     }

@@ -11,7 +11,7 @@ final class ReportTest {
     private static final String MARKUP = "</script><img src=x> & $1 {{repeat}}";
 
     @Test
-    void textStaysText() throws IOException {
+    void escapesMarkupInText() throws IOException {
         Findings findings = new Findings();
         findings.violated(MARKUP);
         Injection fault = new Injection(ChaosFault.PAUSE, 1_000);

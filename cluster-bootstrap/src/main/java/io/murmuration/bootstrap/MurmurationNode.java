@@ -101,7 +101,7 @@ public final class MurmurationNode implements AutoCloseable {
             GroupSettings settings = GroupSettings.from(config);
             management = config.getBoolean("murmuration.bootstrap.management");
             clientTimeout = ClientReaper.timeout(config);
-            LOG.info("[{}] starting node members={}", settings.node(), settings.founders());
+            LOG.info("[{}] starting node members={}", settings.node(), settings.initialMembers());
             NodeConfig.unknownKeys(config)
                     .forEach(key -> LOG.warn(
                             "[{}] {} is not a known setting and has no effect; check its name against reference.conf",

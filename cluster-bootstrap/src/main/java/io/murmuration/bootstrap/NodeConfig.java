@@ -224,7 +224,7 @@ public final class NodeConfig {
     }
 
     private static void requireNames(GroupSettings settings) {
-        List<String> names = new ArrayList<>(settings.founders());
+        List<String> names = new ArrayList<>(settings.initialMembers());
         names.add(settings.node());
         for (String name : names) {
             if (!NAME.matcher(name).matches()) {

@@ -1,6 +1,28 @@
 package io.murmuration.tool;
 
 import io.murmuration.persistence.StorageException;
+import io.murmuration.tool.admin.DeleteGroupCommand;
+import io.murmuration.tool.admin.DismissCommand;
+import io.murmuration.tool.admin.DrainCommand;
+import io.murmuration.tool.admin.EffectsCommand;
+import io.murmuration.tool.admin.EraseCommand;
+import io.murmuration.tool.admin.ExplainCommand;
+import io.murmuration.tool.admin.MembersCommand;
+import io.murmuration.tool.admin.OkToStopCommand;
+import io.murmuration.tool.admin.ReseedCommand;
+import io.murmuration.tool.admin.ShardsCommand;
+import io.murmuration.tool.admin.SnapshotCommand;
+import io.murmuration.tool.admin.StatusCommand;
+import io.murmuration.tool.admin.TimersCommand;
+import io.murmuration.tool.admin.TransferCommand;
+import io.murmuration.tool.admin.VerifyCommand;
+import io.murmuration.tool.backup.BackupCommand;
+import io.murmuration.tool.backup.CheckBackupCommand;
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.journal.JournalCommand;
+import io.murmuration.tool.recovery.RecoverCommand;
+import io.murmuration.tool.recovery.RestoreCommand;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;
@@ -60,15 +82,6 @@ import picocli.CommandLine.Spec;
             "5:the outcome of the request is unknown"
         })
 public final class MurmurationCommand implements Runnable {
-    /** Exit code: the data is intact. */
-    static final int FINE = ExitCodes.FINE;
-
-    /** Exit code: the data is corrupt. */
-    static final int DAMAGED = ExitCodes.PROBLEM;
-
-    /** Exit code: usage error, or the directory cannot be read. */
-    static final int UNUSABLE = ExitCodes.UNUSABLE;
-
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;

@@ -106,7 +106,7 @@ final class ClientIT {
 
     @Test
     @Tag("slow")
-    void saysWhatItKnowsWhenNobodyAnswersAndGoesOnWhenTheyDo() throws Exception {
+    void reportsFailuresWhileAllNodesAreDownAndRecoversWhenTheyReturn() throws Exception {
         cluster.run(() -> {
             nodes.start();
             if (!web.isRunning()) {

@@ -23,10 +23,10 @@ final class ClientMain {
 
     private static CompletionStage<String> answer(GroupClient group, String request) {
         String[] words = request.split(" ", -1);
-        Duration patience = words.length < 3 ? Duration.ofSeconds(10) : Duration.parse("PT" + words[2]);
+        Duration timeout = words.length < 3 ? Duration.ofSeconds(10) : Duration.parse("PT" + words[2]);
         return switch (words[0]) {
-            case "add" -> group.ask(new Tally.Add(words[1]), patience).handle(NodeMain::outcome);
-            case "count" -> group.query(new Tally.CountOf(words[1]), patience).handle(NodeMain::outcome);
+            case "add" -> group.ask(new Tally.Add(words[1]), timeout).handle(NodeMain::outcome);
+            case "count" -> group.query(new Tally.CountOf(words[1]), timeout).handle(NodeMain::outcome);
             case "both" -> askThenQuery(group, words[1]).handle(NodeMain::outcome);
             case "broken" -> group.query(new Tally.Broken(words[1])).handle(NodeMain::outcome);
             case "sheet" ->

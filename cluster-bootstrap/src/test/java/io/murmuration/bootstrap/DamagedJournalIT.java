@@ -34,7 +34,7 @@ class DamagedJournalIT {
     private Path folder;
 
     @Test
-    void isNeitherServedNorReadAgain() throws Exception {
+    void corruptJournalIsNeitherServedNorReadAgain() throws Exception {
         Config config = config();
         countOn(config, "before");
         assertThat(countOn(config, "between")).as("an intact journal is served").startsWith("{before=10");
@@ -61,7 +61,8 @@ class DamagedJournalIT {
                             () -> result(replica.status()),
                             status -> status.role().equals("stopped"));
 
-            assertThat(down.why()).contains(segment.toString(), "at offset ", "stays down until the process restarts");
+            assertThat(down.problem())
+                    .contains(segment.toString(), "at offset ", "stays down until the process restarts");
             assertThatThrownBy(() -> result(replica.ask(new Tally.Add("after"))))
                     .hasCauseInstanceOf(NotAppliedException.Closed.class)
                     .hasMessageContaining(segment.toString());

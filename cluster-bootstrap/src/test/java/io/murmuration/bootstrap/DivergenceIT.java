@@ -32,7 +32,7 @@ final class DivergenceIT {
     @EnumSource(
             value = Blocks.Lot.class,
             names = {"IDENTITY", "CLOCK"})
-    void theOddOneStopsWithTheEvidenceAndTakesTheStateOfTheOthersOnceItsFoldIsMended(Blocks.Lot lot) throws Exception {
+    void divergedReplicaStopsWithEvidenceAndIsReseededOnceItsFoldIsFixed(Blocks.Lot lot) throws Exception {
         cluster.run(() -> {
             JvmNode odd = nodes.get(2);
             odd.options("-Dlot=" + lot);

@@ -10,7 +10,7 @@ final class ExitDeadlineTest {
     private static final int CODE = 3;
 
     @Test
-    void endsTheProcessAlsoWhenNobodyReadsItsLog() throws Exception {
+    void endsTheProcessEvenIfItsLogOutputIsBlocked() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",

@@ -144,7 +144,7 @@ final class Installation implements AutoCloseable {
     void awaitHealthy(String... nodes) {
         for (String node : nodes) {
             await(() -> assertThat(status(node))
-                    .matches(status -> status.leader() != null && status.why() == null)
+                    .matches(status -> status.leader() != null && status.problem() == null)
                     .matches(status -> status.featureLevel() == FeatureLevel.LATEST));
         }
     }
@@ -154,8 +154,8 @@ final class Installation implements AutoCloseable {
         AtomicReference<String> sentence = new AtomicReference<>();
         await(() -> assertThat(result(replica(node).explain()).findings()).anySatisfy(finding -> {
             assertThat(finding.kind()).isEqualTo(kind);
-            assertThat(finding.sentence()).contains(words);
-            sentence.set(finding.sentence());
+            assertThat(finding.message()).contains(words);
+            sentence.set(finding.message());
         }));
         return sentence.get();
     }

@@ -125,7 +125,7 @@ final class LeadershipIT {
 
     @Test
     @Order(3)
-    void leaderThatIsTerminatedHandsOverFirst() throws Exception {
+    void terminatedLeaderTransfersLeadershipFirst() throws Exception {
         TallyNodes nodes = sharedNodes;
         shared.run(() -> {
             nodes.start();
@@ -158,10 +158,10 @@ final class LeadershipIT {
     /** T is so long that an election after a timeout would be too late. */
     @Test
     @Tag("slow")
-    void leaderThatIsKilledIsNotWaitedOut() throws Exception {
-        Duration patience = Duration.ofSeconds(8);
+    void killedLeaderIsReplacedBeforeTheElectionTimeout() throws Exception {
+        Duration timeout = Duration.ofSeconds(8);
         TallyNodes nodes =
-                new TallyNodes(cluster, Faults.class, "-Dmurmuration.election-timeout=" + patience.toSeconds() + "s");
+                new TallyNodes(cluster, Faults.class, "-Dmurmuration.election-timeout=" + timeout.toSeconds() + "s");
         cluster.run(() -> {
             nodes.start();
             JvmNode killed = nodes.leader(nodes.all());
@@ -174,7 +174,7 @@ final class LeadershipIT {
 
             Map<String, Long> tally = TallyNodes.awaitEqual(others);
             loads.forEach(load -> load.check(tally));
-            assertThat(took).isLessThan(patience);
+            assertThat(took).isLessThan(timeout);
             assertThat(others)
                     .as("the reason of the candidate")
                     .anyMatch(node ->
@@ -184,7 +184,7 @@ final class LeadershipIT {
 
     @Test
     @Order(2)
-    void leadershipGoesWhereAnOperatorOrders() throws Exception {
+    void leadershipMovesToTheNodeThatAnOperatorRequests() throws Exception {
         TallyNodes nodes = sharedNodes;
         shared.run(() -> {
             nodes.start();

@@ -37,7 +37,7 @@ final class LostDiskIT {
     }
 
     @Test
-    void aNodeThatLostItsDiskSaysWhyItWaitsAndNeverVotesUnderItsOldIdentity() throws Exception {
+    void wipedNodeReportsWhyItWaitsAndNeverVotesUnderItsOldIdentity() throws Exception {
         cluster.run(() -> {
             nodes.start();
             JvmNode lost = nodes.leader(nodes.all());

@@ -76,7 +76,7 @@ final class ManyGroupsIT {
 
     @Test
     @Order(1)
-    void everyGroupCarriesOutWhatItIsAskedOnAnyNode() throws Exception {
+    void everyGroupAppliesCommandsFromAnyNode() throws Exception {
         cluster.run(() -> {
             for (JvmNode node : nodes.all()) {
                 assertThat(TallyNodes.answer(node, "add-all")).isEqualTo(String.valueOf(GROUPS));

@@ -69,7 +69,7 @@ final class MembersIT {
     }
 
     @Test
-    void aWipedNodeTakesTheOldOnesPlaceWhenThatIsOrdered() throws Exception {
+    void wipedNodeReplacesItsOldIncarnationOnRequest() throws Exception {
         TallyNodes nodes = new TallyNodes(cluster);
         cluster.run(() -> {
             nodes.start();
@@ -83,7 +83,7 @@ final class MembersIT {
 
     @Test
     @Tag("slow")
-    void aWipedNodeIsReplacedByItselfIfConfigured() throws Exception {
+    void wipedNodeIsReplacedAutomaticallyIfConfigured() throws Exception {
         TallyNodes nodes = new TallyNodes(cluster, "-Dmurmuration.replace-lost=automatic", TallyNodes.LINKS);
         cluster.run(() -> {
             nodes.start();

@@ -39,7 +39,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void takesTheFirstLayerThatSaysSomething() throws IOException {
+    void optionsOverridePropertiesWhichOverrideTheFileAndThenTheEnvironment() throws IOException {
         application("""
                 murmuration { node = file, members = [n1, n2], data-dir = from-file, ask-timeout = 5s }
                 murmuration.gateway-bytes-max = 1 MiB
@@ -185,7 +185,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void derivesWhatFollowsFromNameAndAddresses() {
+    void derivesPekkoSettingsFromTheNodeNameAndAddresses() {
         Config config = load("--addresses", ADDRESSES, "-Dpekko.cluster.roles=[web]");
 
         assertThat(config.getString("pekko.remote.artery.canonical.hostname")).isEqualTo("127.0.0.1");
@@ -210,7 +210,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void leavesToTheApplicationWhatItSaysItself() throws IOException {
+    void keepsPekkoSettingsThatTheApplicationSets() throws IOException {
         application("""
                 pekko.cluster.seed-nodes = ["pekko://murmuration@127.0.0.1:9"]
                 pekko.management.http.hostname = "127.0.0.9"
@@ -225,7 +225,7 @@ final class NodeConfigTest {
     }
 
     @Test
-    void overridesWhatOfPekkosDefaultsWouldHarm() {
+    void overridesHarmfulPekkoDefaults() {
         Config config = load();
         Config artery = config.getConfig("pekko.remote.artery.advanced");
 
@@ -263,7 +263,7 @@ final class NodeConfigTest {
                 "-Dmurmuration.election-timeout=soon|murmuration.election-timeout",
                 "-Dmurmuration.members=[n1|The configuration of this node cannot be used",
             })
-    void refusesWithOneSentenceWhatDoesNotFit(String options, String sentence) {
+    void refusesInvalidSettingsWithAOneLineMessage(String options, String sentence) {
         assertThatThrownBy(() -> load(options.split(" ", -1)))
                 .isInstanceOf(NodeStartException.class)
                 .hasMessageStartingWith("The configuration of this node cannot be used: ")
@@ -273,11 +273,11 @@ final class NodeConfigTest {
     }
 
     @Test
-    void letsANodeWithoutReplicasNameNoMembers() {
+    void nodeWithoutStorageNeedsNoMemberList() {
         Config client = NodeConfig.load(
                 Map.of(), "--node", "n1", "--addresses", ADDRESSES, "-Dmurmuration.bootstrap.storage=off");
 
-        assertThat(GroupSettings.from(client).founders()).containsExactly("n1");
+        assertThat(GroupSettings.from(client).initialMembers()).containsExactly("n1");
         assertThat(client.getStringList("pekko.cluster.seed-nodes")).isEmpty();
         assertThatThrownBy(() -> NodeConfig.load(Map.of(), "--node", "n1"))
                 .hasMessageContaining("murmuration.members is empty");

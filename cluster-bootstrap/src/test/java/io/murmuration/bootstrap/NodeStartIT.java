@@ -29,7 +29,7 @@ final class NodeStartIT {
     }
 
     @Test
-    void refusesWithOneSentenceAndExitCodeOne() throws Exception {
+    void refusesToStartWithAOneLineMessageAndExitCodeOne() throws Exception {
         Path file = Files.createFile(cluster.folder("a-file"));
         Path foreign = Files.createDirectories(cluster.folder("foreign"));
         List<Refusal> refusals = new ArrayList<>();

@@ -79,7 +79,7 @@ class OperatorMistakesIT {
     }
 
     @Test
-    void aGroupThatAWipedFounderBootstrapsHaltsAndTheOriginalGoesOn() throws IOException {
+    void groupBootstrappedByAWipedInitialMemberHaltsAndTheOriginalContinues() throws IOException {
         String[] grown = {"--members", "n1"};
         ALL.forEach(node -> nodes.start(node, grown));
         nodes.add("n1", 1);
@@ -126,7 +126,7 @@ class OperatorMistakesIT {
     }
 
     @Test
-    void aNodeThatWasRemovedWhileAwaySaysSoAndCanThenBeErased() {
+    void nodeRemovedWhileOfflineReportsItAndCanThenBeErased() {
         nodes.startAll();
         assertThat(failure(nodes.on("n3").removeReplica(GROUP))).hasMessageContaining("is a member");
         result(nodes.on("n3").stop(GROUP));

@@ -11,7 +11,7 @@ final class PortsTest {
     private static final String ELSEWHERE = "192.0.2.1";
 
     @Test
-    void saysWhereToNameTheOwnAddressOfAMachineThatOthersReachByAnother() {
+    void suggestsTheBindHostnameIfTheAdvertisedAddressIsNotLocal() {
         Config translated =
                 NodeConfig.load("--node", "n1", "--members", "n1", "--addresses", "n1=" + ELSEWHERE + ":25520");
         Config bound = NodeConfig.load(

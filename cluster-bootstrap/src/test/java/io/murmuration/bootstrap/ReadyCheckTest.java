@@ -19,7 +19,7 @@ final class ReadyCheckTest {
     private Path folder;
 
     @Test
-    void aNodeWithAFolderIsNotReadyBeforeItsFirstGroup() throws Exception {
+    void nodeWithStorageIsNotReadyBeforeItsFirstGroup() throws Exception {
         MurmurationNode node = start("on");
         try {
             assertThat(ready(node)).as("nothing was started yet").isFalse();
@@ -33,7 +33,7 @@ final class ReadyCheckTest {
     }
 
     @Test
-    void aNodeWithoutAFolderIsReadyAtOnceSinceItMayMakeItsClientsLater() throws Exception {
+    void nodeWithoutStorageIsReadyAtOnce() throws Exception {
         MurmurationNode node = start("off");
         try {
             assertThat(ready(node)).isTrue();

@@ -79,11 +79,11 @@ class ReplicaRestartIT {
     }
 
     @Test
-    void everyReplicaThatFailedHearsTheOthersAgain(@TempDir Path folder) {
+    void failedReplicaRestartsAndRejoinsItsGroup(@TempDir Path folder) {
         List<Replica<Long>> replicas = start(folder);
-        Duration patience = Duration.ofSeconds(60);
+        Duration timeout = Duration.ofSeconds(60);
         assertThat(replicas.get(0)
-                        .ask(new Add(1), patience)
+                        .ask(new Add(1), timeout)
                         .toCompletableFuture()
                         .join())
                 .isEqualTo(1);
@@ -91,9 +91,9 @@ class ReplicaRestartIT {
         // Each round fails one replica, whichever folds first: mostly the leader. Its process goes on.
         for (int round = 1; round <= 3; round++) {
             FAILURES.set(1);
-            replicas.get(0).ask(new Poison(), patience).toCompletableFuture().join();
+            replicas.get(0).ask(new Poison(), timeout).toCompletableFuture().join();
             Long sum = replicas.get(round - 1)
-                    .ask(new Add(1), patience)
+                    .ask(new Add(1), timeout)
                     .toCompletableFuture()
                     .join();
 
@@ -102,7 +102,7 @@ class ReplicaRestartIT {
                 List<Status> seen = replicas.stream()
                         .map(replica -> replica.status().toCompletableFuture().join())
                         .toList();
-                assertThat(seen).allMatch(status -> status.why() == null && status.leader() != null);
+                assertThat(seen).allMatch(status -> status.problem() == null && status.leader() != null);
                 assertThat(seen.stream().map(Status::applied).distinct()).hasSize(1);
             });
         }
@@ -113,11 +113,11 @@ class ReplicaRestartIT {
     }
 
     @Test
-    void aGroupThatWasStoppedAndStartedAgainHearsTheOthers(@TempDir Path folder) {
+    void groupThatIsStoppedAndStartedAgainReconnectsToItsPeers(@TempDir Path folder) {
         List<Replica<Long>> replicas = start(folder);
-        Duration patience = Duration.ofSeconds(30);
+        Duration timeout = Duration.ofSeconds(30);
         assertThat(replicas.get(1)
-                        .ask(new Add(1), patience)
+                        .ask(new Add(1), timeout)
                         .toCompletableFuture()
                         .join())
                 .isEqualTo(1);
@@ -127,11 +127,11 @@ class ReplicaRestartIT {
             node.stop("restarted").toCompletableFuture().join();
             Replica<Long> replica = node.start(Group.of("restarted", machine()));
 
-            assertThat(replica.ask(new Add(1), patience).toCompletableFuture().join())
+            assertThat(replica.ask(new Add(1), timeout).toCompletableFuture().join())
                     .isEqualTo(number + 2);
-            await().atMost(patience).untilAsserted(() -> {
+            await().atMost(timeout).untilAsserted(() -> {
                 Status status = replica.status().toCompletableFuture().join();
-                assertThat(status.why()).isNull();
+                assertThat(status.problem()).isNull();
                 assertThat(replica.readLocal(count -> count)
                                 .toCompletableFuture()
                                 .join()

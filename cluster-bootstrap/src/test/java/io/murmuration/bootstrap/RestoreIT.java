@@ -88,7 +88,7 @@ class RestoreIT {
         }
         start("n3");
         Replica<Tokens> first = start("n1", "-Dmurmuration.found=never");
-        await(() -> assertThat(status(first).why()).contains("still missing: n2"));
+        await(() -> assertThat(status(first).problem()).contains("still missing: n2"));
         assertThat(read(start("n2", "-Dmurmuration.found=never"))).isEqualTo(saved);
         assertThat(issue(first)).isGreaterThan(afterBackup);
         String firstId = status(first).groupId();
@@ -102,7 +102,7 @@ class RestoreIT {
         nodes.wipe("n1");
         restore(file, "n1", "n1,n2").succeeded();
         Replica<Tokens> again = start("n1");
-        await(() -> assertThat(status(again).why())
+        await(() -> assertThat(status(again).problem())
                 .contains("n2 belongs to a group that has already started" + " from this backup"));
         nodes.stop("n2");
         nodes.copy("n2", "n2-kept");
@@ -134,13 +134,13 @@ class RestoreIT {
         restore(file, "n2", "n1,n2").succeeded();
         Replica<Tokens> restored = start("n2", "--members", "n1,n2");
         Replica<Tokens> empty = start("n1", "--members", "n1,n2");
-        await(() -> assertThat(status(empty).why()).contains("a backup was restored on n2"));
+        await(() -> assertThat(status(empty).problem()).contains("a backup was restored on n2"));
         nodes.stop("n1");
 
         nodes.wipe("n1");
         restore(file, "n1", "n1,n2", "--advance-index", "5").succeeded();
         start("n1");
-        await(() -> assertThat(status(restored).why()).contains("n1 has restored another backup"));
+        await(() -> assertThat(status(restored).problem()).contains("n1 has restored another backup"));
         nodes.stop("n1");
 
         nodes.wipe("n1");

@@ -43,7 +43,7 @@ final class RestoredFolderIT {
     }
 
     @Test
-    void isNotReadyAndSaysWhatToDo() throws Exception {
+    void followerRestoredFromAnOlderCopyIsNotReadyAndNamesTheRemedy() throws Exception {
         NAMES.forEach(this::start);
         add("n1");
         String follower = follower();
@@ -65,7 +65,7 @@ final class RestoredFolderIT {
                 .until(
                         () -> {
                             ready.add(ready(follower));
-                            return status(follower).why();
+                            return status(follower).problem();
                         },
                         said -> said != null && said.contains("acknowledged"));
         ready.add(ready(follower));

@@ -29,7 +29,7 @@ final class ReturningNodeIT {
     }
 
     @Test
-    void aNodeThatWasRestartedAmongIdleOnesHasTheirStateAndKeepsHearingThem() throws Exception {
+    void nodeRestartedInAnIdleGroupCatchesUpAndStaysInContact() throws Exception {
         cluster.run(() -> {
             nodes.start();
             assertThat(TallyNodes.answer(nodes.get(1), "add before")).isEqualTo("done 1");

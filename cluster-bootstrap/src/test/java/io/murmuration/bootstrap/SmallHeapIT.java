@@ -58,7 +58,7 @@ final class SmallHeapIT {
                 case "snapshot" ->
                     CompletableFuture.runAsync(library::requestSnapshot).thenApply(none -> "done");
                 case "explain" ->
-                    library.explain().thenApply(said -> said.words().replace('\n', ' '));
+                    library.explain().thenApply(said -> said.describe().replace('\n', ' '));
                 default -> library.status().thenApply(Object::toString);
             });
             JvmChild.ready("");

@@ -61,7 +61,7 @@ final class SnapshotIT {
     }
 
     @Test
-    void aFollowerThatWasAwayForLongerThanTheLogTakesASnapshotWhileWritersGoOn() throws Exception {
+    void followerBehindTheCompactedLogInstallsASnapshotWhileWritesContinue() throws Exception {
         cluster.run(() -> {
             warmUp();
             JvmNode leader = nodes.leader(nodes.all());
@@ -86,7 +86,7 @@ final class SnapshotIT {
 
     @Test
     @Tag("slow")
-    void aPullGoesOnWithAnotherNodeWhenTheLeaderIsKilledInTheMiddle() throws Exception {
+    void snapshotDownloadMovesToAnotherNodeWhenTheLeaderIsKilled() throws Exception {
         cluster.run(() -> {
             JvmNode leader = nodes.leader(nodes.all());
             JvmNode follower = nodes.others(leader).get(0);
@@ -115,7 +115,7 @@ final class SnapshotIT {
 
     @Test
     @Tag("slow")
-    void whatIsAskedWhileLeadersAreKilledTakesEffectOnce() throws Exception {
+    void commandsApplyExactlyOnceWhileLeadersAreKilled() throws Exception {
         cluster.run(() -> {
             for (int kill = 1; kill <= KILLS; kill++) {
                 JvmNode leader = nodes.leader(nodes.all());
@@ -138,7 +138,7 @@ final class SnapshotIT {
     }
 
     @Test
-    void allNodesGoOnFromTheirSnapshotsWhenAllWereKilled() throws Exception {
+    void allNodesRecoverFromTheirOwnSnapshotsAfterAllWereKilled() throws Exception {
         cluster.run(() -> {
             JvmNode leader = nodes.leader(nodes.all());
             // A node that another test left lagging would rightly download a snapshot.

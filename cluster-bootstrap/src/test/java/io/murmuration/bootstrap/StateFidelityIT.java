@@ -95,7 +95,7 @@ final class StateFidelityIT {
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow()
-                .sentence();
+                .message();
     }
 
     private static <S> S state(Replica<S> replica) {

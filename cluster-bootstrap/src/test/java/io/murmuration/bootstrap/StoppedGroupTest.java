@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A stopped group leaves nothing behind, and its name can be used again. */
 final class StoppedGroupTest {
     private static final int ROUNDS = 3;
-    private static final String INDEX = "io.murmuration.persistence.StreamIndex";
+    private static final String INDEX = "io.murmuration.persistence.journal.StreamIndex";
 
     /** The rows of a class histogram for this project's classes, meters, Jackson's mappers and actors. */
     private static final Pattern COUNTED =

@@ -37,7 +37,7 @@ final class TallyNodes {
     }
 
     /** Uses the given nodes, n1 to n9, some of which bootstrap the group. */
-    TallyNodes(JvmCluster cluster, Class<?> main, int count, String founders, String... more) {
+    TallyNodes(JvmCluster cluster, Class<?> main, int count, String initialMembers, String... more) {
         List<Integer> ports = FreePorts.take(count);
         addresses = IntStream.rangeClosed(1, count)
                 .mapToObj(i -> "n" + i + "=127.0.0.1:" + ports.get(i - 1))
@@ -47,7 +47,7 @@ final class TallyNodes {
                     "--node",
                     "n" + i,
                     "--members",
-                    founders,
+                    initialMembers,
                     "--addresses",
                     addresses,
                     "--data-dir",

@@ -122,7 +122,7 @@ final class ThreeNodesIT {
     @Test
     @Order(Integer.MAX_VALUE)
     @Tag("extended")
-    void leavesWithinTenSecondsOfSigtermWhoeverElseIsThere() throws Exception {
+    void exitsWithinTenSecondsOfSigtermWithOrWithoutAQuorum() throws Exception {
         cluster.run(() -> {
             assertThat(TallyNodes.answer(nodes.get(1), "add leaving")).isEqualTo("done 1");
             JvmNode leader = nodes.leader(nodes.all());

@@ -263,7 +263,7 @@ final class AdminApiTest {
     }
 
     @Test
-    void saysWhyASnapshotFailedAndAcceptsAClientCertificate() throws IOException {
+    void reportsWhyASnapshotFailedAndAcceptsAClientCertificate() throws IOException {
         TestAuthority authority = new TestAuthority("ca");
         TestAuthority.Identity client = authority.issue(directory, "client");
         List<String> options = new ArrayList<>(authority.issue(directory, "n2").options());

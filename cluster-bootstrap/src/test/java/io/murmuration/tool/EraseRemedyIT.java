@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
-import io.murmuration.core.model.Remedy;
+import io.murmuration.core.model.text.Remedy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -15,6 +15,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.jvm.FreePorts;
+import io.murmuration.tool.cli.ExitCodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -211,7 +212,7 @@ final class JournalCommandIT {
     }
 
     @Test
-    void verifySaysThatAllIsWell() throws Exception {
+    void verifyReportsOkForAnIntactJournal() throws Exception {
         Answer text = run("verify", folder);
         Answer json = run("verify", folder, "--json");
 
@@ -224,7 +225,7 @@ final class JournalCommandIT {
     }
 
     @Test
-    void verifySaysWhereTheDamageIsWhatIsLostAndWhatToDo() throws Exception {
+    void verifyReportsWhereTheCorruptionIsWhatIsLostAndTheRemedy() throws Exception {
         Path copy = copy("damaged");
         Path file = flipAByte(copy);
 
@@ -233,22 +234,22 @@ final class JournalCommandIT {
         Answer inspected = run("inspect", copy);
         Answer dumped = run("dump", copy, "--group", "sum");
 
-        assertThat(text.code()).isEqualTo(MurmurationCommand.DAMAGED);
+        assertThat(text.code()).isEqualTo(ExitCodes.PROBLEM);
         assertThat(text.out())
                 .contains("damaged: " + file + " at offset ")
                 .containsPattern(
                         "lost: murmuration\\|sum\\|n1, sequence numbers? \\d+( to \\d+)?: of group sum on node n1 ")
                 .contains("what to do: ", "Leave this node stopped", "Never restore an older copy")
                 .doesNotContain("ok:");
-        assertThat(json.code()).isEqualTo(MurmurationCommand.DAMAGED);
+        assertThat(json.code()).isEqualTo(ExitCodes.PROBLEM);
         assertThat(json.json().path("ok").asBoolean()).isFalse();
         assertThat(json.json().path("damages").path(0).path("file").asText()).isEqualTo(file.toString());
         JsonNode lost = json.json().path("lost").path(0);
         assertThat(lost.path("group").asText()).isEqualTo("sum");
         assertThat(lost.path("firstIndex").asLong()).isBetween(1L, LIVES * ADDED_IN_EACH + 20L);
-        assertThat(inspected.code()).isEqualTo(MurmurationCommand.DAMAGED);
+        assertThat(inspected.code()).isEqualTo(ExitCodes.PROBLEM);
         assertThat(inspected.out()).contains("damaged: " + file);
-        assertThat(dumped.code()).isEqualTo(MurmurationCommand.DAMAGED);
+        assertThat(dumped.code()).isEqualTo(ExitCodes.PROBLEM);
         assertThat(dumped.err()).contains("verify");
         assertThat(dumped.lines()).hasSizeGreaterThan(10);
     }
@@ -325,7 +326,7 @@ final class JournalCommandIT {
     }
 
     @Test
-    void showsSnapshotsAndTheLogBehindThem() throws Exception {
+    void showsSnapshotsAndTheLogAfterThem() throws Exception {
         Path data = parent.resolve("snapshots");
         MurmurationNode node = MurmurationNode.start(
                 config(data, "-Dmurmuration.snapshot-every-bytes=4KiB", "-Dmurmuration.tail-bytes-max=1KiB"));
@@ -361,7 +362,7 @@ final class JournalCommandIT {
         Path renamed = file.resolveSibling(name.substring(0, name.lastIndexOf('@')) + "@999999.snapshot");
         Files.copy(file, renamed);
         Answer misnamed = run("verify", data);
-        assertThat(misnamed.code()).isEqualTo(MurmurationCommand.DAMAGED);
+        assertThat(misnamed.code()).isEqualTo(ExitCodes.PROBLEM);
         assertThat(misnamed.out())
                 .contains("damaged: " + renamed + " at offset 0: its content does not match its name, and belongs in "
                         + name);
@@ -374,12 +375,12 @@ final class JournalCommandIT {
         bytes[bytes.length - 1] ^= 1;
         Files.write(file, bytes);
         Answer damaged = run("verify", data);
-        assertThat(damaged.code()).isEqualTo(MurmurationCommand.DAMAGED);
+        assertThat(damaged.code()).isEqualTo(ExitCodes.PROBLEM);
         assertThat(damaged.out()).contains("damaged: " + file + " at offset ", "skips it");
 
         Files.delete(file);
         Answer without = run("verify", data);
-        assertThat(without.code()).isEqualTo(MurmurationCommand.DAMAGED);
+        assertThat(without.code()).isEqualTo(ExitCodes.PROBLEM);
         assertThat(without.out())
                 .contains(
                         "no snapshot here covers " + base + "@1, after which the log of group sum on node n1 begins.");
@@ -396,7 +397,7 @@ final class JournalCommandIT {
     }
 
     @Test
-    void changesNothingAlsoWhereNothingCanBeWritten() throws Exception {
+    void changesNothingAndWorksOnAReadOnlyDirectory() throws Exception {
         Path copy = copy("read-only");
         Map<String, List<Object>> before = image(copy);
         writable(copy, false);
@@ -414,7 +415,7 @@ final class JournalCommandIT {
     }
 
     @Test
-    void refusesTheFolderOfARunningNodeAndReadsACopyOfIt() throws Exception {
+    void refusesTheDirectoryOfARunningNodeAndReadsACopyOfIt() throws Exception {
         Path data = copy("running");
         Path copied = parent.resolve("copied");
         MurmurationNode node = MurmurationNode.start(config(data));
@@ -424,7 +425,7 @@ final class JournalCommandIT {
 
             Answer refused = run("inspect", data);
 
-            assertThat(refused.code()).isEqualTo(MurmurationCommand.UNUSABLE);
+            assertThat(refused.code()).isEqualTo(ExitCodes.UNUSABLE);
             assertThat(refused.out()).isEmpty();
             assertThat(refused.err())
                     .contains(
@@ -445,7 +446,7 @@ final class JournalCommandIT {
     }
 
     @Test
-    void saysWhatIsWrongWithTheCommandLine() throws Exception {
+    void explainsInvalidArguments() throws Exception {
         Path empty = Files.createDirectory(parent.resolve("empty"));
 
         assertUnusable(run("inspect", parent.resolve("missing")), "There is no directory", "murmuration.data-dir");
@@ -459,7 +460,7 @@ final class JournalCommandIT {
     }
 
     private static void assertUnusable(Answer answer, String... words) {
-        assertThat(answer.code()).isEqualTo(MurmurationCommand.UNUSABLE);
+        assertThat(answer.code()).isEqualTo(ExitCodes.UNUSABLE);
         assertThat(answer.out()).isEmpty();
         assertThat(answer.err()).contains(words);
     }

@@ -9,6 +9,7 @@ import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
 import io.murmuration.testkit.jvm.FreePorts;
+import io.murmuration.tool.cli.ExitCodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -147,7 +148,7 @@ final class JournalDamageIT {
         Answer text = verified(of);
         JsonNode json = JSON.readTree(run("verify", of, "--json").out);
 
-        assertThat(text.code).isEqualTo(MurmurationCommand.DAMAGED);
+        assertThat(text.code).isEqualTo(ExitCodes.PROBLEM);
         assertThat(text.out.lines())
                 .as(text.out)
                 .anyMatch(
@@ -173,7 +174,7 @@ final class JournalDamageIT {
     }
 
     @Test
-    void aTornTailIsNoDamage() throws Exception {
+    void tornTailIsNotCorruption() throws Exception {
         Path torn = copy("torn");
         Path file = newest(torn);
         int end = used(file);
@@ -194,7 +195,7 @@ final class JournalDamageIT {
     }
 
     @Test
-    void tellsDamageInTheMiddle() throws Exception {
+    void reportsCorruptionInTheMiddle() throws Exception {
         Path damaged = copy("middle");
         Path file = segments(damaged).get(1);
         byte[] bytes = Files.readAllBytes(file);
@@ -205,7 +206,7 @@ final class JournalDamageIT {
     }
 
     @Test
-    void tellsAMissingSegment() throws Exception {
+    void reportsAMissingSegment() throws Exception {
         Path damaged = copy("missing");
         Path file = segments(damaged).get(2);
         Files.delete(file);
@@ -214,7 +215,7 @@ final class JournalDamageIT {
     }
 
     @Test
-    void tellsSwappedSegments() throws Exception {
+    void reportsSwappedSegments() throws Exception {
         Path damaged = copy("swapped");
         Path one = segments(damaged).get(1);
         Path other = segments(damaged).get(2);
@@ -227,7 +228,7 @@ final class JournalDamageIT {
     }
 
     @Test
-    void tellsAnOlderCopyOfASegment() throws Exception {
+    void reportsAnOlderCopyOfASegment() throws Exception {
         Path damaged = copy("older");
         Path file = damaged.resolve(folder.relativize(second));
         assertThat(Files.readAllBytes(file)).isNotEqualTo(secondWhenItWasYoung);
@@ -237,7 +238,7 @@ final class JournalDamageIT {
     }
 
     @Test
-    void zerosBehindTheEndAreTheEnd() throws Exception {
+    void trailingZerosAreNotCorruption() throws Exception {
         Path longer = copy("zeros");
         for (Path file : segments(longer)) {
             byte[] bytes = Files.readAllBytes(file);
@@ -252,13 +253,13 @@ final class JournalDamageIT {
     }
 
     @Test
-    void tellsAForeignFile() throws Exception {
+    void reportsAForeignFile() throws Exception {
         Path foreign = copy("foreign");
         Path notes = Files.writeString(foreign.resolve("journal").resolve("notes.txt"), "mine");
 
         Answer text = verified(foreign);
 
-        assertThat(text.code).isEqualTo(MurmurationCommand.DAMAGED);
+        assertThat(text.code).isEqualTo(ExitCodes.PROBLEM);
         assertThat(text.out)
                 .contains("damaged: " + notes + " at offset 0: this file does not belong to the journal; move it"
                         + " elsewhere")

@@ -61,7 +61,8 @@ class MachineVersionIT {
 
     private static void awaitWhy(Replica<?> replica, String... parts) {
         await().atMost(LONG)
-                .untilAsserted(() -> assertThat(result(replica.status()).why()).contains(parts));
+                .untilAsserted(
+                        () -> assertThat(result(replica.status()).problem()).contains(parts));
     }
 
     @Test

@@ -311,7 +311,7 @@ final class ManagedStateIT {
         CompletionStage<Void> asked = replica.ask(new Orders.Notified(), LONG);
         try {
             awaitFinding(replica, Kind.NOT_ANSWERED, "has been copying its state");
-            assertThat(result(replica.explain()).words()).doesNotContain("snapshot", "has not responded");
+            assertThat(result(replica.explain()).describe()).doesNotContain("snapshot", "has not responded");
         } finally {
             Slow.readable.complete(null);
         }
@@ -326,7 +326,7 @@ final class ManagedStateIT {
     private static void awaitFinding(Replica<?> replica, Kind kind, String... words) {
         await(() -> assertThat(result(replica.explain()).findings())
                 .filteredOn(finding -> finding.kind() == kind)
-                .extracting(Finding::sentence)
+                .extracting(Finding::message)
                 .anySatisfy(sentence -> assertThat(sentence).contains(words)));
     }
 

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.tool.backup.BackupManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

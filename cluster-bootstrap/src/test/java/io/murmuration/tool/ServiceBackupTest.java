@@ -10,6 +10,8 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.SnapshotRpc;
+import io.murmuration.tool.backup.BackupDirectory;
+import io.murmuration.tool.backup.BackupManifest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

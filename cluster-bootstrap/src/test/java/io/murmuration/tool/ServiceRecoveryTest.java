@@ -13,6 +13,8 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.persistence.JournalInspection;
 import io.murmuration.persistence.OfflineStorage;
+import io.murmuration.tool.journal.ReplicaFacts;
+import io.murmuration.tool.recovery.SuccessorWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -71,7 +71,7 @@ class UnfoldableEntryIT {
 
     private void awaitEverywhere(long sum) {
         for (Replica<Long> replica : replicas.values()) {
-            await().atMost(LONG).until(() -> result(replica.status()).why() == null);
+            await().atMost(LONG).until(() -> result(replica.status()).problem() == null);
             assertThat(result(replica.readIndexed(state -> state, LONG)).value())
                     .isEqualTo(sum);
         }
@@ -116,9 +116,9 @@ class UnfoldableEntryIT {
                     assertThat(status.leader())
                             .as("replicas without a state vote")
                             .isNotNull();
-                    assertThat(status.why()).contains("has no state").contains(FAILURE);
+                    assertThat(status.problem()).contains("has no state").contains(FAILURE);
                     assertThat(result(replica.explain()).findings())
-                            .map(Finding::sentence)
+                            .map(Finding::message)
                             .anySatisfy(sentence -> assertThat(sentence).contains(FAILURE));
                 });
                 assertThat(result(
@@ -145,7 +145,7 @@ class UnfoldableEntryIT {
             await().atMost(LONG).untilAsserted(() -> {
                 Status status = result(broken.status());
                 assertThat(status.role()).isEqualTo("stopped");
-                assertThat(status.why()).contains(FAILURE).contains("so this replica stops");
+                assertThat(status.problem()).contains(FAILURE).contains("so this replica stops");
             });
 
             deploy("n1", true);

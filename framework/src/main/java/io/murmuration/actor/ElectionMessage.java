@@ -58,12 +58,12 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
      * a heartbeat round that starts after this message counts.
      *
      * @param gateway the Gateway's node
-     * @param life the Gateway's instance id
+     * @param gatewayId the Gateway's instance id
      * @param id the Gateway's id for these reads
      * @param index Log's commit index, which that node must apply before it reads
      * @param term the term that Log led when it recorded the index
      */
-    record ConfirmRead(String gateway, UUID life, long id, long index, long term) implements Local {}
+    record ConfirmRead(String gateway, UUID gatewayId, long id, long index, long term) implements Local {}
 
     /**
      * Log's reply to {@link LogMessage.Pulse}.
@@ -73,7 +73,7 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
      * @param writing whether an entry or any other record is waiting for the disk
      * @param written the sequence number of the last write of any kind that the Store has acknowledged
      */
-    record LogPulse(EntryId last, long commit, boolean writing, long written) implements Local {}
+    record LogHealth(EntryId last, long commit, boolean writing, long written) implements Local {}
 
     /**
      * A step of a leadership transfer, from Log.
@@ -81,7 +81,7 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
      * @param term the term that Log leads
      * @param step the step
      */
-    record HandOver(long term, HandOverStep step) implements Local {}
+    record TransferStep(long term, HandOverStep step) implements Local {}
 
     /** The replica is shutting down: transfer leadership if it leads, and stop campaigning. */
     record Retire() implements Local {}
@@ -91,14 +91,14 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
      *
      * @param applied the last applied index
      */
-    record MachinePulse(long applied) implements Local {}
+    record MachineHealth(long applied) implements Local {}
 
     /**
      * A heartbeat or heartbeat reply that arrived in a batch with those of other groups. A reply to it is batched too.
      *
      * @param wire the message
      */
-    record Together(Wire wire) implements Local {}
+    record BatchedHeartbeat(Wire wire) implements Local {}
 
     /**
      * A node that this quiescent group relies on has fallen silent.

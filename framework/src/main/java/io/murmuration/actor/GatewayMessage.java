@@ -2,9 +2,9 @@ package io.murmuration.actor;
 
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.spi.Ancestry;
 import java.util.List;
 import java.util.UUID;
@@ -173,12 +173,12 @@ public interface GatewayMessage {
     /**
      * An admin request.
      *
-     * @param order the requested change
+     * @param adminRequest the requested change
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
      * @param outcome completed with the resulting configuration
      */
-    record Orders(Order order, long askedAt, long deadline, PendingResult outcome) implements Asked {}
+    record AdminCall(AdminRequest adminRequest, long askedAt, long deadline, PendingResult outcome) implements Asked {}
 
     /**
      * A comparison of the members' states.

@@ -52,9 +52,9 @@ public sealed interface LogMessage
     /**
      * The group has become quiescent or active. While it is quiescent, followers need no reminders.
      *
-     * @param dozes whether the group is quiescent
+     * @param quiescent whether the group is quiescent
      */
-    record Doze(boolean dozes) implements Local {}
+    record Quiesce(boolean quiescent) implements Local {}
 
     /**
      * Machine has started. Log sends it the entries after this index.
@@ -79,10 +79,10 @@ public sealed interface LogMessage
      * @param term the term that this node leads
      * @param step the step
      */
-    record HandOver(long term, HandOverStep step) implements Local {}
+    record TransferStep(long term, HandOverStep step) implements Local {}
 
     /** A health probe. Answered with {@link ElectionMessage.LogPulse}. */
-    record Pulse() implements Local {}
+    record HealthProbe() implements Local {}
 
     /** From Log to itself, after the messages that were waiting when a batch began: send the batch. */
     record Flush() implements Local {}
@@ -100,7 +100,7 @@ public sealed interface LogMessage
      * @param node the node's name
      * @param group the other group's id
      */
-    record Strays(String node, UUID group) implements Local {}
+    record ForeignNode(String node, UUID group) implements Local {}
 
     /** The core's timer has fired. */
     record Wake() implements Local {}
@@ -125,7 +125,7 @@ public sealed interface LogMessage
      * @param from the leader
      * @param message what the leader has committed
      */
-    record Described(Peer from, FoundingRpc.Leads message) implements Local {}
+    record Described(Peer from, FoundingRpc.LeaderAnnouncement message) implements Local {}
 
     /**
      * What the status is to say about other nodes.
@@ -152,7 +152,7 @@ public sealed interface LogMessage
      */
     record DeletedAt(long index) implements Local {}
 
-    /** From Machine: send {@link MachineMessage.Leads} now and at every change. */
+    /** From Machine: send {@link MachineMessage.LeaderAnnouncement} now and at every change. */
     record FollowLeadership() implements Local {}
 
     /**

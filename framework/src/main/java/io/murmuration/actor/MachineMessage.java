@@ -1,12 +1,12 @@
 package io.murmuration.actor;
 
-import io.murmuration.core.apply.DryRunCopy;
 import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
-import io.murmuration.core.apply.ManagedView;
 import io.murmuration.core.apply.Question;
-import io.murmuration.core.apply.UnreadableValues;
 import io.murmuration.core.apply.Watcher;
+import io.murmuration.core.apply.leader.DryRunCopy;
+import io.murmuration.core.apply.leader.ManagedView;
+import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
@@ -35,7 +35,7 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
     }
 
     /** A health probe. Answered with {@link ElectionMessage.MachinePulse}. */
-    record Pulse() implements Local {}
+    record HealthProbe() implements Local {}
 
     /**
      * Replaces the state, because Log has installed a snapshot or the Machine had no state. Answered with

@@ -1,6 +1,6 @@
 package io.murmuration.actor;
 
-import io.murmuration.core.apply.ManagedView;
+import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.EntryId;

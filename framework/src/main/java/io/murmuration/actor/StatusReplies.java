@@ -3,7 +3,7 @@ package io.murmuration.actor;
 import io.murmuration.GroupSettings;
 import io.murmuration.MembersView;
 import io.murmuration.Status;
-import io.murmuration.core.apply.ManagedView;
+import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
@@ -12,7 +12,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
-import io.murmuration.core.model.Remedy;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.time.Duration;
 import java.util.List;
@@ -272,11 +272,11 @@ public record StatusReplies(
     }
 
     private boolean awaitsSnapshot() {
-        SnapshotsView.Coming coming = snapshots == null ? null : snapshots.coming();
-        return coming != null
+        SnapshotsView.IncomingSnapshot incoming = snapshots == null ? null : snapshots.incoming();
+        return incoming != null
                 && machine != null
-                && coming.lasts() >= timeoutNanos
-                && machine.applied() < coming.held().id().index();
+                && incoming.lasts() >= timeoutNanos
+                && machine.applied() < incoming.held().id().index();
     }
 
     private boolean isWithoutState() {

@@ -2,11 +2,11 @@ package io.murmuration.actor;
 
 import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
-import io.murmuration.actor.codec.GroupCodec;
 import io.murmuration.actor.format.BinaryInput;
 import io.murmuration.actor.format.MalformedException;
 import io.murmuration.actor.format.RecordSerializer;
 import io.murmuration.actor.format.SnapshotFormat;
+import io.murmuration.codec.GroupCodec;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;

@@ -1,7 +1,7 @@
 package io.murmuration.actor;
 
 import io.murmuration.Group;
-import io.murmuration.actor.codec.GroupCodec;
+import io.murmuration.codec.GroupCodec;
 import io.murmuration.core.model.Codec;
 import org.apache.pekko.actor.typed.ActorSystem;
 

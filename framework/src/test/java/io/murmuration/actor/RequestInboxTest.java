@@ -35,7 +35,7 @@ final class RequestInboxTest {
     }
 
     @Test
-    void tellsTheGatewayOnceHoweverMuchWaits() {
+    void notifiesTheGatewayOnceForManyQueuedRequests() {
         List<Asked> asked = List.of(ask(1), ask(2), ask(3));
         asked.forEach(inbox::offer);
 
@@ -49,7 +49,7 @@ final class RequestInboxTest {
     }
 
     @Test
-    void leavesWhatIsTooMuchAtOnceForTheNextTime() {
+    void drainsABoundedNumberOfRequestsAtATime() {
         for (int number = 0; number <= RequestInbox.READ_MAX; number++) {
             inbox.offer(ask(number));
         }
@@ -61,7 +61,7 @@ final class RequestInboxTest {
     }
 
     @Test
-    void keepsWhatItsReaderFailedAt() {
+    void keepsARequestWhoseHandlerThrew() {
         Asked first = ask(1);
         inbox.offer(first);
         inbox.offer(ask(2));
@@ -76,7 +76,7 @@ final class RequestInboxTest {
     }
 
     @Test
-    void forgetsNothingThatManyAskAtOnce() throws InterruptedException {
+    void losesNoRequestUnderConcurrentCallers() throws InterruptedException {
         int callers = 4;
         int each = 20_000;
         List<Thread> threads = new ArrayList<>();

@@ -132,7 +132,7 @@ class StateMachineTest {
     }
 
     @Test
-    void saysWhichFoldIsMissingOrReturnedNothing() {
+    void reportsWhichFoldIsMissingOrReturnedNull() {
         StateMachine<Long> machine = StateMachine.startingFrom(0L)
                 .<String, Withdraw>on(Withdraw.class, (balance, withdraw, meta) -> null)
                 .covering(Withdraw.class);

@@ -212,7 +212,7 @@ class PaperSection53Test {
     // its
     // log (11 in Figure 7)."
     @Test
-    void initializesNextIndexBehindItsLastEntry() {
+    void initializesNextIndexAfterItsLastEntry() {
         leader.recover(entries(1, LEADER));
 
         group.elect(8, "l", "b");
@@ -272,7 +272,7 @@ class PaperSection53Test {
     // single
     // slow follower will not impact performance."
     @Test
-    void aSlowFollowerDelaysNobody() {
+    void slowFollowerDoesNotDelayCommits() {
         settle(1);
 
         for (int command = 1; command <= 100; command++) {

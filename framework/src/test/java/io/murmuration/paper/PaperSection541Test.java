@@ -27,7 +27,7 @@ final class PaperSection541Test {
 
     // "The RequestVote RPC implements this restriction: the RPC includes information about the candidate's log".
     @Test
-    void requestTellsTheEndOfTheCandidatesLog() {
+    void voteRequestCarriesTheLastEntryOfTheCandidatesLog() {
         EntryId end = new EntryId(5, 3);
         Rig rig = Rig.of(THREE, new Ballot(3, null), end);
 
@@ -62,7 +62,7 @@ final class PaperSection541Test {
     // Figure 2: "Updated on stable storage before responding to RPCs". The vote is decided on the log as it is after
     // the fence is raised to the candidate's term, so no entry of an older leader can be acknowledged in between.
     @Test
-    void voteRespondsOnlyFromStableStorageAndBehindTheFence() {
+    void voteIsSentOnlyAfterTheFenceAndOnceItIsDurable() {
         EntryId end = new EntryId(5, 3);
         Rig rig = Rig.of(THREE, new Ballot(3, null), end);
 

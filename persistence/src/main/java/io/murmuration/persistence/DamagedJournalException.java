@@ -28,7 +28,8 @@ public final class DamagedJournalException extends StorageException {
     private final String finding;
     private final String remedy;
 
-    DamagedJournalException(Path file, long offset, String finding) {
+    /** For the journal, not for applications: reports what is wrong at an offset of a file. */
+    public DamagedJournalException(Path file, long offset, String finding) {
         this(file, offset, finding, "", " " + REMEDY);
     }
 
@@ -42,8 +43,8 @@ public final class DamagedJournalException extends StorageException {
         this.remedy = remedy;
     }
 
-    /** For a file that is not part of the journal. Nothing is lost, so the usual remedy does not apply. */
-    static DamagedJournalException foreignFile(Path file) {
+    /** For the journal: reports a file that is not part of it. Nothing is lost, so the usual remedy does not apply. */
+    public static DamagedJournalException foreignFile(Path file) {
         String finding = "this file does not belong to the journal; move it elsewhere and start the node again.";
         return new DamagedJournalException(file, 0, finding, "", "");
     }
@@ -53,8 +54,8 @@ public final class DamagedJournalException extends StorageException {
         return finding;
     }
 
-    /** Returns a copy whose message also describes what is lost. */
-    DamagedJournalException withExtent(String sentence) {
+    /** For the journal: returns a copy whose message also describes what is lost. */
+    public DamagedJournalException withExtent(String sentence) {
         DamagedJournalException told =
                 new DamagedJournalException(Path.of(file), offset, finding, " " + sentence, remedy);
         told.setStackTrace(getStackTrace());

@@ -1,5 +1,8 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.journal.JournalFiles;
+import io.murmuration.persistence.snapshot.SnapshotFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -7,7 +8,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Explains a start that failed because the disk is full. */
-final class DiskSpace {
+public final class DiskSpace {
     /** Room for the directories, {@code node.id} and the rounding of files to whole blocks. */
     private static final long RESERVE_BYTES = 64 << 10;
 
@@ -16,7 +17,7 @@ final class DiskSpace {
     private DiskSpace() {}
 
     /** Whether the file system reports too little free space for a start that writes {@code bytes}. */
-    static boolean isShort(Disk disk, Path folder, long bytes) {
+    public static boolean isShort(Disk disk, Path folder, long bytes) {
         long free = disk.usableBytes(folder);
         return free >= 0 && free < bytes + RESERVE_BYTES;
     }
@@ -28,7 +29,7 @@ final class DiskSpace {
      * @param folder the directory that could not be written, which need not exist
      * @param bytes how much the start writes there
      */
-    static void refuseIfFull(Disk disk, Path folder, long bytes, IOException failure) {
+    public static void refuseIfFull(Disk disk, Path folder, long bytes, IOException failure) {
         Path parent = folder.getParent();
         Path existing = disk.usableBytes(folder) >= 0 || parent == null ? folder : parent;
         // The message is all that Java keeps of errno, and it may be translated.

@@ -1,5 +1,8 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.DiskIo;
+import io.murmuration.persistence.journal.SegmentId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,15 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param node the node's name
  * @param journal a random id, chosen once and stored in every segment header
  */
-record Identity(String node, UUID journal) {
+public record Identity(String node, UUID journal) {
 
-    static final String FILE = "node.id";
+    public static final String FILE = "node.id";
     static final String UNFINISHED_FILE = FILE + SegmentId.UNFINISHED_SUFFIX;
     private static final String TITLE = "murmuration data folder, format 1";
     private static final int BYTES_MAX = 4096;
 
     /** Reads the identity of a directory; null if the directory has none. */
-    static @Nullable Identity read(Disk disk, Path folder) throws IOException {
+    public static @Nullable Identity read(Disk disk, Path folder) throws IOException {
         Path path = folder.resolve(FILE);
         if (!disk.exists(path)) {
             return null;

@@ -1,5 +1,14 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.DiskIo;
+import io.murmuration.persistence.disk.FolderInUseException;
+import io.murmuration.persistence.disk.LocalDisk;
+import io.murmuration.persistence.journal.Journal;
+import io.murmuration.persistence.journal.JournalIndex;
+import io.murmuration.persistence.journal.Replay;
+import io.murmuration.persistence.journal.SegmentWriter;
+import io.murmuration.persistence.snapshot.StoredObject;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

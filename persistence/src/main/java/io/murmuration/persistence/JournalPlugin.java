@@ -1,6 +1,9 @@
 package io.murmuration.persistence;
 
 import com.typesafe.config.Config;
+import io.murmuration.persistence.journal.AtomicAppend;
+import io.murmuration.persistence.journal.EventBytes;
+import io.murmuration.persistence.journal.Journal;
 import io.murmuration.persistence.pekko.PekkoAssumption;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

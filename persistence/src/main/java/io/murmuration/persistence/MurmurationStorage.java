@@ -2,6 +2,9 @@ package io.murmuration.persistence;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.LocalDisk;
+import io.murmuration.persistence.journal.JournalSettings;
 import io.murmuration.persistence.pekko.PekkoVersion;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;

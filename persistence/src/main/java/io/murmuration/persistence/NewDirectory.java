@@ -1,5 +1,6 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

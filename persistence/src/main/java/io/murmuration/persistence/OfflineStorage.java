@@ -1,6 +1,18 @@
 package io.murmuration.persistence;
 
 import io.murmuration.persistence.JournalInspection.Event;
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.DiskIo;
+import io.murmuration.persistence.disk.LocalDisk;
+import io.murmuration.persistence.journal.AtomicAppend;
+import io.murmuration.persistence.journal.EventBytes;
+import io.murmuration.persistence.journal.JournalSettings;
+import io.murmuration.persistence.snapshot.SnapshotFile;
+import io.murmuration.persistence.snapshot.SnapshotOutput;
+import io.murmuration.persistence.snapshot.SnapshotRange;
+import io.murmuration.persistence.snapshot.SnapshotRecord;
+import io.murmuration.persistence.snapshot.SnapshotState;
+import io.murmuration.persistence.snapshot.StoredObject;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;

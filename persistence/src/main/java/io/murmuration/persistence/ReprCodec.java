@@ -1,5 +1,8 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.journal.Checkpoint;
+import io.murmuration.persistence.journal.EventBytes;
+import io.murmuration.persistence.snapshot.StoredObject;
 import java.io.StreamCorruptedException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An event is: u8 format, i64 timestamp, writer, manifest of the event adapter, metadata if there is any, serializer
  * id and manifest of the payload, and the payload up to the end. Tags are not stored. Thread-safe.
  */
-final class ReprCodec {
+public final class ReprCodec {
 
     private static final byte FORMAT = 1;
     private static final int FIXED_BYTES = 2 + Long.BYTES + 4 * Integer.BYTES;
@@ -75,7 +78,7 @@ final class ReprCodec {
      * @param metadata what the persistent actor attached, or null
      * @param payload the event
      */
-    record Parts(
+    public record Parts(
             long timestamp,
             String writer,
             String adapter,
@@ -100,7 +103,7 @@ final class ReprCodec {
     }
 
     /** Parses an event's fields and copies them out of the buffer. */
-    static Parts parts(String persistenceId, long sequenceNr, ByteBuffer event) {
+    public static Parts parts(String persistenceId, long sequenceNr, ByteBuffer event) {
         try {
             return readParts(persistenceId, sequenceNr, event);
         } catch (BufferUnderflowException e) {

@@ -1,6 +1,10 @@
 package io.murmuration.persistence;
 
 import com.typesafe.config.Config;
+import io.murmuration.persistence.snapshot.SnapshotRange;
+import io.murmuration.persistence.snapshot.SnapshotRecord;
+import io.murmuration.persistence.snapshot.SnapshotState;
+import io.murmuration.persistence.snapshot.StoredObject;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.pekko.dispatch.Futures;

@@ -1,5 +1,15 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.DiskIo;
+import io.murmuration.persistence.disk.FolderInUseException;
+import io.murmuration.persistence.journal.Journal;
+import io.murmuration.persistence.journal.JournalFiles;
+import io.murmuration.persistence.journal.JournalIndex;
+import io.murmuration.persistence.journal.JournalSettings;
+import io.murmuration.persistence.journal.SegmentId;
+import io.murmuration.persistence.journal.SegmentWriter;
+import io.murmuration.persistence.snapshot.SnapshotFolder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -13,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Opening either succeeds with all recovered data durable, or throws an exception that gives the remedy.
  */
-final class Storage implements AutoCloseable {
+public final class Storage implements AutoCloseable {
 
     static final String LOCK_FILE = "lock";
     static final String JOURNAL_FOLDER = "journal";
@@ -43,7 +53,7 @@ final class Storage implements AutoCloseable {
      * @param node the name of the node to which it must belong
      * @throws StorageException if the directory cannot be used, is in use, belongs to another node or is corrupt
      */
-    static Storage open(Disk disk, Path folder, String node, JournalSettings settings) {
+    public static Storage open(Disk disk, Path folder, String node, JournalSettings settings) {
         requireName(node);
         Path absolute = folder.toAbsolutePath().normalize();
         try {
@@ -157,11 +167,11 @@ final class Storage implements AutoCloseable {
         }
     }
 
-    Journal journal() {
+    public Journal journal() {
         return journal;
     }
 
-    SnapshotFolder snapshots() {
+    public SnapshotFolder snapshots() {
         return snapshots;
     }
 

@@ -1,5 +1,9 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.DiskIo;
+import io.murmuration.persistence.journal.SegmentId;
+import io.murmuration.persistence.snapshot.SnapshotFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -12,7 +16,7 @@ import java.util.Set;
  * Recognizes what file systems, NFS clients, storage appliances and desktops put into a volume. Any data directory may
  * be the root of a volume, so such entries are never read as data, reported as corruption or deleted.
  */
-final class VolumeEntries {
+public final class VolumeEntries {
     /** For example .nfs0001, .DS_Store, ._name, @eaDir, #recycle, $RECYCLE.BIN and ~snapshot. */
     private static final String PREFIXES = ".@#$~";
 
@@ -32,7 +36,7 @@ final class VolumeEntries {
     private VolumeEntries() {}
 
     /** Lists the names in a directory, without those that belong to the volume. */
-    static List<String> listWithout(Disk disk, Path folder) throws IOException {
+    public static List<String> listWithout(Disk disk, Path folder) throws IOException {
         List<String> names = new ArrayList<>();
         for (String name : disk.list(folder)) {
             if (!belongsToVolume(disk, folder.resolve(name), name)) {

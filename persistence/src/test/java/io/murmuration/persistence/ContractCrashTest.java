@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.persistence.DiskImage.Outage;
 import io.murmuration.persistence.FaultyDisk.Fault;
-import io.murmuration.persistence.JournalScript.Step;
+import io.murmuration.persistence.journal.AtomicAppend;
+import io.murmuration.persistence.journal.EventBytes;
+import io.murmuration.persistence.journal.JournalFixture;
+import io.murmuration.persistence.journal.JournalScript;
+import io.murmuration.persistence.journal.JournalScript.Step;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +74,7 @@ final class ContractCrashTest {
 
     @ParameterizedTest
     @EnumSource
-    void holdsWhereverTheProcessOrThePowerFails(Rule rule) throws Exception {
+    void contractHoldsAfterACrashOrPowerFailureAtAnyOperation(Rule rule) throws Exception {
         JournalScript script = new JournalScript(rule.steps);
         FaultyDisk whole = JournalScript.emptyDisk();
         assertThat(script.run(whole).confirmed()).isEqualTo(rule.steps.size());

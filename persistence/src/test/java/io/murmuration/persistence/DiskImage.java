@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Without an fsync, data survives only partly, if at all: bytes in sectors of 512, and directory entries
  * individually. Not thread-safe.
  */
-final class DiskImage {
+public final class DiskImage {
 
     private static final int SECTOR = 512;
 
     /** Which unsynced data survives a power failure. */
-    enum Outage {
+    public enum Outage {
         DROP_UNFORCED,
         KEEP_ALL,
         TORN,

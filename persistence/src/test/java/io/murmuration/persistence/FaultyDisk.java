@@ -1,5 +1,7 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.FolderInUseException;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -20,10 +22,10 @@ import java.util.function.UnaryOperator;
  * <p>As on a real disk, data without an fsync may be lost, kept or partly kept: bytes in sectors of 512, and directory
  * entries individually. A failed fsync drops its data, and the next one does not write it (ATC'20).
  */
-final class FaultyDisk implements Disk {
+public final class FaultyDisk implements Disk {
 
     /** What happens at one operation. */
-    enum Fault {
+    public enum Fault {
         /** The process dies before the operation takes effect. */
         CRASH_BEFORE,
         /** The process dies after the operation took effect, before the call returns. */
@@ -39,7 +41,7 @@ final class FaultyDisk implements Disk {
     }
 
     /** The process is dead; nothing reaches the disk any more. */
-    static final class Crashed extends Error {
+    public static final class Crashed extends Error {
         private static final long serialVersionUID = 1L;
 
         Crashed(String message) {
@@ -57,7 +59,7 @@ final class FaultyDisk implements Disk {
     private boolean forceIgnored;
     private int secondForces;
 
-    FaultyDisk(Path... existingFolders) {
+    public FaultyDisk(Path... existingFolders) {
         this(new DiskImage(Set.of(existingFolders)), false);
     }
 
@@ -67,13 +69,13 @@ final class FaultyDisk implements Disk {
     }
 
     /** Lets a fault happen at the operation of that number, counted from 0. */
-    FaultyDisk at(int operation, Fault fault) {
+    public FaultyDisk at(int operation, Fault fault) {
         faults.put(operation, fault);
         return this;
     }
 
     /** Whether the file cannot be read, as when a sector of it has gone bad. */
-    synchronized FaultyDisk unreadable(Path file, boolean gone) {
+    public synchronized FaultyDisk unreadable(Path file, boolean gone) {
         if (gone) {
             unreadable.add(file);
         } else {
@@ -83,21 +85,21 @@ final class FaultyDisk implements Disk {
     }
 
     /** Makes every later fsync a no-op, a fault that the checker must detect. */
-    FaultyDisk ignoringForce() {
+    public FaultyDisk ignoringForce() {
         forceIgnored = true;
         return this;
     }
 
-    synchronized List<String> operations() {
+    public synchronized List<String> operations() {
         return List.copyOf(operations);
     }
 
-    synchronized boolean isCrashed() {
+    public synchronized boolean isCrashed() {
         return crashed;
     }
 
     /** How often a file was fsynced again after a failed fsync. */
-    synchronized int secondForces() {
+    public synchronized int secondForces() {
         return secondForces;
     }
 
@@ -107,34 +109,34 @@ final class FaultyDisk implements Disk {
     }
 
     /** The disk after a process kill. The page cache survives, so nothing is lost and nothing becomes durable. */
-    synchronized FaultyDisk afterKill() {
+    public synchronized FaultyDisk afterKill() {
         return new FaultyDisk(image.afterKill(), forceIgnored);
     }
 
     /** The disk after a power failure. */
-    synchronized FaultyDisk afterPowerFailure(DiskImage.Outage outage, long seed) {
+    public synchronized FaultyDisk afterPowerFailure(DiskImage.Outage outage, long seed) {
         return new FaultyDisk(image.afterPowerFailure(outage, seed), forceIgnored);
     }
 
     /** Changes a file's bytes directly, to simulate corruption. */
-    synchronized void tamper(Path file, UnaryOperator<byte[]> change) {
+    public synchronized void tamper(Path file, UnaryOperator<byte[]> change) {
         image.tamper(file, change);
     }
 
     /** Puts a file there, durably. */
-    synchronized void put(Path file, byte[] content) {
+    public synchronized void put(Path file, byte[] content) {
         image.put(file, content);
     }
 
-    synchronized byte[] content(Path file) {
+    public synchronized byte[] content(Path file) {
         return image.content(file);
     }
 
-    synchronized void remove(Path file) {
+    public synchronized void remove(Path file) {
         image.remove(file);
     }
 
-    synchronized List<Path> files() {
+    public synchronized List<Path> files() {
         return image.files();
     }
 

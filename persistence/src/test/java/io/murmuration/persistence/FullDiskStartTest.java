@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.LocalDisk;
+import io.murmuration.persistence.journal.JournalFixture;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.Files;
@@ -56,7 +59,7 @@ final class FullDiskStartTest {
     }
 
     @Test
-    void aFirstStartOnAFullDiskSaysSoToo() throws Exception {
+    void firstStartOnAFullDiskReportsTheSpaceThatItNeeds() throws Exception {
         leaveFree(0);
 
         assertThatThrownBy(() -> open(2 << 20)).hasMessageContainingAll("The start needs", "and 0 bytes");

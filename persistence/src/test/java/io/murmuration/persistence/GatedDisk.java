@@ -1,5 +1,6 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.Disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A disk that counts its fsyncs and can delay or fail them. */
-final class GatedDisk implements Disk {
+public final class GatedDisk implements Disk {
 
     private final Disk disk;
     private final AtomicInteger forces = new AtomicInteger();
@@ -19,19 +20,19 @@ final class GatedDisk implements Disk {
     private volatile CountDownLatch arrived = new CountDownLatch(1);
     private volatile boolean broken;
 
-    GatedDisk(Disk disk) {
+    public GatedDisk(Disk disk) {
         this.disk = disk;
     }
 
     /** Makes later fsyncs wait until the latch is counted down. */
-    CountDownLatch holdForces() {
+    public CountDownLatch holdForces() {
         CountDownLatch latch = new CountDownLatch(1);
         arrived = new CountDownLatch(1);
         gate = latch;
         return latch;
     }
 
-    void awaitHeldForce() throws InterruptedException {
+    public void awaitHeldForce() throws InterruptedException {
         if (!arrived.await(20, TimeUnit.SECONDS)) {
             throw new AssertionError("no force came in 20 s");
         }
@@ -42,7 +43,7 @@ final class GatedDisk implements Disk {
         broken = true;
     }
 
-    int forces() {
+    public int forces() {
         return forces.get();
     }
 

@@ -3,6 +3,8 @@ package io.murmuration.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.persistence.disk.LocalDisk;
+import io.murmuration.persistence.journal.JournalFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +57,7 @@ final class InspectedFolderTest {
     }
 
     @Test
-    void leavesNoTraceAlsoOfAFolderThatCannotBeWritten() throws Exception {
+    void changesNothingAndWorksOnAReadOnlyDirectory() throws Exception {
         Path folder = used("n1");
         Map<String, List<Object>> before = image(folder);
 
@@ -86,7 +88,7 @@ final class InspectedFolderTest {
     }
 
     @Test
-    void refusesAFolderInUseAndLeavesItsLockAlone() throws Exception {
+    void refusesADirectoryInUseAndLeavesItsLockAlone() throws Exception {
         Path folder = parent.resolve("n1");
         try (Storage running = Storage.open(new LocalDisk(), folder, "n1", JournalFixture.settings(4096))) {
             JournalFixture.write(running, "a", 1, "-event");
@@ -104,7 +106,7 @@ final class InspectedFolderTest {
     }
 
     @Test
-    void keepsANodeFromStartingWhileItLooks() throws Exception {
+    void locksTheDirectoryAgainstANodeDuringInspection() throws Exception {
         Path folder = used("n1");
 
         try (JournalInspection inspection = JournalInspection.of(folder)) {
@@ -134,7 +136,7 @@ final class InspectedFolderTest {
     }
 
     @Test
-    void readsACopyOfAFolderInUse() throws Exception {
+    void readsACopyOfADirectoryInUse() throws Exception {
         Path folder = parent.resolve("n1");
         Path copy = parent.resolve("copy");
         try (Storage running = Storage.open(new LocalDisk(), folder, "n1", JournalFixture.settings(1 << 20))) {
@@ -153,7 +155,7 @@ final class InspectedFolderTest {
     }
 
     @Test
-    void saysWhereToLookInstead() throws Exception {
+    void explainsWhyAPathIsNotADataDirectory() throws Exception {
         Path folder = used("n1");
         Path file = Files.writeString(parent.resolve("file"), "x");
         Path empty = Files.createDirectory(parent.resolve("empty"));

@@ -172,7 +172,7 @@ final class JournalContractTest {
     }
 
     @Test
-    void whatIsDeferredWithAWriteIsAnsweredBehindIt() {
+    void deferredMessageIsAnsweredAfterItsWrite() {
         TestKit probe = new TestKit(system);
         PersistentEnvelope deferred = new NonPersistentRepr("later", probe.getRef());
         journal.tell(
@@ -208,7 +208,7 @@ final class JournalContractTest {
     }
 
     @Test
-    void answersTheHighestNumberBehindAWriteInFlight() {
+    void highestSequenceNumberIncludesAWriteInFlight() {
         for (int i = 6; i < 30; i++) {
             TestKit probe = send(List.of(single(i)));
             replay(id, i, MAX, MAX);

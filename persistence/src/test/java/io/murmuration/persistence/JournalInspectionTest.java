@@ -1,12 +1,12 @@
 package io.murmuration.persistence;
 
-import static io.murmuration.persistence.JournalFixture.FOLDER;
-import static io.murmuration.persistence.JournalFixture.JOURNAL;
-import static io.murmuration.persistence.JournalFixture.delete;
-import static io.murmuration.persistence.JournalFixture.endOf;
-import static io.murmuration.persistence.JournalFixture.open;
-import static io.murmuration.persistence.JournalFixture.segment;
-import static io.murmuration.persistence.JournalFixture.segments;
+import static io.murmuration.persistence.journal.JournalFixture.FOLDER;
+import static io.murmuration.persistence.journal.JournalFixture.JOURNAL;
+import static io.murmuration.persistence.journal.JournalFixture.delete;
+import static io.murmuration.persistence.journal.JournalFixture.endOf;
+import static io.murmuration.persistence.journal.JournalFixture.open;
+import static io.murmuration.persistence.journal.JournalFixture.segment;
+import static io.murmuration.persistence.journal.JournalFixture.segments;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.groups.Tuple.tuple;
@@ -18,6 +18,17 @@ import io.murmuration.persistence.JournalInspection.Lost;
 import io.murmuration.persistence.JournalInspection.SegmentFile;
 import io.murmuration.persistence.JournalInspection.Stream;
 import io.murmuration.persistence.JournalInspection.Use;
+import io.murmuration.persistence.journal.AtomicAppend;
+import io.murmuration.persistence.journal.EventBytes;
+import io.murmuration.persistence.journal.JournalFixture;
+import io.murmuration.persistence.journal.JournalScript;
+import io.murmuration.persistence.journal.RecordFrame;
+import io.murmuration.persistence.journal.RecordKind;
+import io.murmuration.persistence.journal.Recovery;
+import io.murmuration.persistence.journal.SegmentHeader;
+import io.murmuration.persistence.journal.SegmentId;
+import io.murmuration.persistence.snapshot.SnapshotRecord;
+import io.murmuration.persistence.snapshot.SnapshotState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -104,7 +115,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void tellsWhatAStartWouldServeAndChangesNothing() throws Exception {
+    void reportsWhatAStartWouldRecoverAndChangesNothing() throws Exception {
         FaultyDisk disk = JournalScript.emptyDisk();
         try (Storage storage = open(disk, 400)) {
             for (int i = 1; i <= 9; i++) {
@@ -144,7 +155,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void tellsOfEachFileWhatItIs() throws Exception {
+    void reportsTheRoleAndUsageOfEachFile() throws Exception {
         FaultyDisk disk = severalSegments();
         disk.put(JOURNAL.resolve(SegmentId.fileName(77) + SegmentId.SPARE_SUFFIX), new byte[500]);
         disk.put(JOURNAL.resolve(SegmentId.fileName(78) + SegmentId.UNFINISHED_SUFFIX), new byte[10]);
@@ -208,7 +219,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void findsEachPlaceOfDamageAndWhatIsLostAndReadsTheRest() throws Exception {
+    void findsEachCorruptionAndTheLostEventsAndReadsTheRest() throws Exception {
         FaultyDisk disk = severalSegments();
         List<String> all = events(inspect(disk), "a");
         List<Long> numbers = segments(disk);
@@ -253,7 +264,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void aTornTailIsNoDamage() throws Exception {
+    void tornTailIsNotCorruption() throws Exception {
         FaultyDisk disk = JournalScript.emptyDisk();
         try (Storage storage = open(disk, ONE_SEGMENT)) {
             write(storage, "a", 1, "one");
@@ -307,7 +318,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void aTornTailIsNoDamageBesideDamageElsewhere() throws Exception {
+    void tornTailIsNotCorruptionEvenIfAnotherSegmentIsCorrupt() throws Exception {
         FaultyDisk disk = severalSegments();
         tearTheFirstOfThreeOfOneGroup(disk, 4000, 13);
         flip(disk, 1, firstEvent(disk, 1) + 20);
@@ -385,7 +396,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void tellsSwappedSegmentsAnOlderCopyAndAnotherJournalsAsAStartDoes() throws Exception {
+    void reportsSwappedStaleAndForeignSegmentsAsAStartDoes() throws Exception {
         Map<String, FaultyDisk> cases = Map.of(
                 "under another segment's name", withSwappedSegments(),
                 "the segment was complete up to offset", withAnOlderCopyOfASegment(),
@@ -414,7 +425,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void zerosBehindTheEndAreTheEnd() throws Exception {
+    void trailingZerosAreNotCorruption() throws Exception {
         FaultyDisk disk = severalSegments();
         List<Long> numbers = segments(disk);
         for (long number : numbers) {
@@ -436,7 +447,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void readsAFolderThatDoesNotSayWhoseItIs() throws Exception {
+    void readsADirectoryWithAMissingOrCorruptIdentityFile() throws Exception {
         FaultyDisk without = severalSegments();
         without.remove(FOLDER.resolve(Identity.FILE));
         FaultyDisk damaged = severalSegments();
@@ -458,7 +469,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void tellsAFolderWhoseJournalIsGone() throws Exception {
+    void reportsADirectoryWhoseSegmentsAreAllMissing() throws Exception {
         FaultyDisk disk = severalSegments();
         segments(disk).forEach(number -> disk.remove(segment(number)));
 
@@ -500,7 +511,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void tellsOfASnapshotWhoseNameIsNotItsOwn() throws Exception {
+    void reportsASnapshotWhoseFileNameDoesNotMatchItsContents() throws Exception {
         FaultyDisk disk = severalSegments();
         try (Storage storage = open(disk, 400)) {
             storage.snapshots().save(new SnapshotRecord("s", 8, 1, null, SnapshotState.of(new byte[][] {{8}})));
@@ -538,7 +549,7 @@ final class JournalInspectionTest {
 
     /** After any writes, deletions and copies, a corrupt journal yields a subset of what the intact one does. */
     @Test
-    void readsOfADamagedJournalNothingButWhatWasThere() throws Exception {
+    void corruptSegmentDoesNotResurrectDeletedOrCopiedEvents() throws Exception {
         FaultyDisk disk = JournalScript.emptyDisk();
         long copied;
         try (Storage storage = open(disk, 800)) {
@@ -565,7 +576,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void givesTheRangeThatIsAskedForWithEveryPartOfAnEvent() throws Exception {
+    void returnsTheRequestedRangeWithAllEventFields() throws Exception {
         JournalInspection inspection = inspect(severalSegments());
         List<Event> found = new ArrayList<>();
 
@@ -581,7 +592,7 @@ final class JournalInspectionTest {
     }
 
     @Test
-    void refusesWhatIsNoDataFolderWithASentence() {
+    void refusesAMissingDataDirectoryWithAClearMessage() {
         FaultyDisk nothing = JournalScript.emptyDisk();
 
         assertThatThrownBy(() -> InspectionReader.requireDataFolder(nothing, FOLDER))

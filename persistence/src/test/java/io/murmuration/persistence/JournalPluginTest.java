@@ -62,7 +62,7 @@ final class JournalPluginTest {
     }
 
     @Test
-    void aWriteReachesTheDiskRightBehindTheOneBeforeAndIsStoredWhenItIsForced() throws Exception {
+    void writesArePipelinedAndAcknowledgedOnlyAfterFsync() throws Exception {
         CountDownLatch held = secondWriteIsHeld();
         write(3);
         mayGoOn();
@@ -103,7 +103,7 @@ final class JournalPluginTest {
     }
 
     @Test
-    void whoOnlyDefersGoesOnAlthoughTheJournalHasFailed() throws Exception {
+    void deferOnlyRequestIsAnsweredAfterTheJournalHasFailed() throws Exception {
         CountDownLatch held = secondWriteIsHeld();
         disk.get().failForces();
         held.countDown();
@@ -119,7 +119,7 @@ final class JournalPluginTest {
     }
 
     @Test
-    void whatIsRejectedOrDeferredIsAnsweredBehindTheWriteBefore() throws Exception {
+    void rejectedAndDeferredMessagesAreAnsweredAfterTheEarlierWrite() throws Exception {
         CountDownLatch held = secondWriteIsHeld();
 
         send(AtomicWrite.apply(event(new Object(), 3)));
@@ -135,7 +135,7 @@ final class JournalPluginTest {
     }
 
     @Test
-    void aSecondActorOfOnePersistenceIdGoesOnOnlyWhenItsFirstWriteIsStored() throws Exception {
+    void conflictingWriteOfASecondActorWithTheSamePersistenceIdFails() throws Exception {
         CountDownLatch held = secondWriteIsHeld();
         TestKit second = new TestKit(system);
 
@@ -173,7 +173,7 @@ final class JournalPluginTest {
 
     /** Like the process's shutdown, which waits for actors that wait for their writes. */
     @Test
-    void whoIsToldThatTheJournalHasFailedMayWaitForWhatWasWritten() throws Exception {
+    void blockedFailureCallbackDoesNotDelayWriteFailures() throws Exception {
         CountDownLatch mayEnd = new CountDownLatch(1);
         CountDownLatch ended = new CountDownLatch(1);
         MurmurationStorage.get(system).failed().thenAccept(why -> {

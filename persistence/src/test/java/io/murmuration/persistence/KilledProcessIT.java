@@ -2,6 +2,13 @@ package io.murmuration.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.LocalDisk;
+import io.murmuration.persistence.journal.AtomicAppend;
+import io.murmuration.persistence.journal.EventBytes;
+import io.murmuration.persistence.journal.Journal;
+import io.murmuration.persistence.journal.JournalScript;
+import io.murmuration.persistence.journal.JournalSettings;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -35,12 +42,12 @@ final class KilledProcessIT {
     private Path folder;
 
     @Test
-    void whatWasConfirmedIsThereHoweverOftenTheProcessIsKilled() throws Exception {
+    void acknowledgedWritesSurviveRepeatedProcessKills() throws Exception {
         killAgainAndAgain("page-cache");
     }
 
     @Test
-    void whatWasConfirmedIsThereWhenAllThatWasNotForcedIsDropped() throws Exception {
+    void acknowledgedWritesSurviveTheLossOfAllUnsyncedData() throws Exception {
         killAgainAndAgain("forced-only");
     }
 

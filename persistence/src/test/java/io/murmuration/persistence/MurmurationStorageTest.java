@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.persistence.journal.SegmentId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +70,7 @@ final class MurmurationStorageTest {
     }
 
     @Test
-    void openingSaysInOneSentenceWhatIsWrong() throws Exception {
+    void openReportsEachProblemWithAClearMessage() throws Exception {
         Path folder = parent.resolve("n1");
         inSystem(PluginFixture.config(folder, "n1"), (system, probe) -> {
             MurmurationStorage.get(system).open();
@@ -91,7 +92,7 @@ final class MurmurationStorageTest {
     }
 
     @Test
-    void givesTheFolderFreeWhenTheSystemHasTerminated() {
+    void releasesTheDirectoryWhenTheSystemTerminates() {
         for (int i = 0; i < 3; i++) {
             inSystem(
                     PluginFixture.config(parent.resolve("n1"), "n1"),
@@ -100,7 +101,7 @@ final class MurmurationStorageTest {
     }
 
     @Test
-    void aPersistentActorStopsWithTheSentenceWhenTheFolderIsUnusable() throws Exception {
+    void persistentActorStopsWithTheReasonWhenTheDirectoryIsUnusable() throws Exception {
         Path file = Files.writeString(parent.resolve("file"), "x");
         inSystem(PluginFixture.config(file, "n1"), (system, probe) -> {
             system.actorOf(Account.props(probe.getRef()), "account");

@@ -2,6 +2,7 @@ package io.murmuration.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.persistence.snapshot.SnapshotFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

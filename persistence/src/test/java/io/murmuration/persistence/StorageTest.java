@@ -1,13 +1,21 @@
 package io.murmuration.persistence;
 
-import static io.murmuration.persistence.JournalFixture.events;
-import static io.murmuration.persistence.JournalFixture.highest;
-import static io.murmuration.persistence.JournalFixture.write;
+import static io.murmuration.persistence.journal.JournalFixture.events;
+import static io.murmuration.persistence.journal.JournalFixture.highest;
+import static io.murmuration.persistence.journal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.FolderInUseException;
+import io.murmuration.persistence.disk.LocalDisk;
+import io.murmuration.persistence.journal.JournalFixture;
+import io.murmuration.persistence.snapshot.SnapshotRange;
+import io.murmuration.persistence.snapshot.SnapshotRecord;
+import io.murmuration.persistence.snapshot.SnapshotState;
+import io.murmuration.persistence.snapshot.StoredObject;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.Files;
@@ -113,7 +121,7 @@ final class StorageTest {
     }
 
     @Test
-    void refusesAFolderThatAnotherProcessHasLocked() throws Exception {
+    void refusesADirectoryThatAnotherProcessHasLocked() throws Exception {
         Path folder = parent.resolve("n1");
         open(folder, "n1").close();
         Process other = new ProcessBuilder(LockHolder.command(folder))
@@ -130,7 +138,7 @@ final class StorageTest {
     }
 
     @Test
-    void refusesTheFolderOfAnotherNodeAndNamesBoth() throws Exception {
+    void refusesTheDirectoryOfAnotherNodeAndNamesBoth() throws Exception {
         Path folder = parent.resolve("n1");
         open(folder, "n1").close();
 
@@ -142,7 +150,7 @@ final class StorageTest {
     }
 
     @Test
-    void refusesAFileInPlaceOfTheFolder() throws Exception {
+    void refusesAFileInPlaceOfTheDirectory() throws Exception {
         Path folder = Files.writeString(parent.resolve("n1"), "not a directory");
 
         assertThatThrownBy(() -> open(folder, "n1")).hasMessageContaining("is a file, not a directory");
@@ -151,7 +159,7 @@ final class StorageTest {
     }
 
     @Test
-    void refusesAFolderWhoseParentIsMissing() {
+    void refusesADirectoryWhoseParentIsMissing() {
         Path missing = parent.resolve("mount");
 
         assertThatThrownBy(() -> open(missing.resolve("n1"), "n1"))
@@ -160,7 +168,7 @@ final class StorageTest {
     }
 
     @Test
-    void saysWhatToDoWhenTheFolderCannotBeWritten() {
+    void namesTheRemedyWhenTheDirectoryIsNotWritable() {
         Disk readOnly = new ReadOnlyDisk();
 
         assertThatThrownBy(() -> Storage.open(readOnly, parent, "n1", JournalFixture.settings(4096)))
@@ -171,7 +179,7 @@ final class StorageTest {
     }
 
     @Test
-    void refusesANameThatIsNone() {
+    void refusesABlankOrMultilineNodeName() {
         assertThatThrownBy(() -> open(parent, " ")).hasMessageContaining("murmuration.node");
         assertThatThrownBy(() -> open(parent, "a\nb")).hasMessageContaining("murmuration.node");
     }

@@ -1,5 +1,7 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.DiskIo;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

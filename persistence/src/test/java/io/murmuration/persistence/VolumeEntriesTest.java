@@ -3,6 +3,14 @@ package io.murmuration.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.persistence.disk.LocalDisk;
+import io.murmuration.persistence.journal.JournalFixture;
+import io.murmuration.persistence.journal.SegmentId;
+import io.murmuration.persistence.snapshot.SnapshotFolder;
+import io.murmuration.persistence.snapshot.SnapshotRange;
+import io.murmuration.persistence.snapshot.SnapshotRecord;
+import io.murmuration.persistence.snapshot.SnapshotState;
+import io.murmuration.persistence.snapshot.StoredObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +51,7 @@ final class VolumeEntriesTest {
     private Path folder;
 
     @Test
-    void whatAVolumeHoldsIsNeitherCorruptionNorDeleted() throws Exception {
+    void entriesOfAMountedVolumeAreNeitherReportedAsCorruptionNorDeleted() throws Exception {
         List<Path> entries = mountVolumes();
 
         try (LogCapture log = new LogCapture(SnapshotFolder.class)) {

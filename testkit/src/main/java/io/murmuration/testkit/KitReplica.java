@@ -1,17 +1,17 @@
 package io.murmuration.testkit;
 
 import io.murmuration.core.apply.Blueprint;
-import io.murmuration.core.apply.DeliveryLimits;
-import io.murmuration.core.apply.DryRunCopy;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Image;
-import io.murmuration.core.apply.LeaderPort;
-import io.murmuration.core.apply.LeaderTasks;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.apply.leader.DeliveryLimits;
+import io.murmuration.core.apply.leader.DryRunCopy;
+import io.murmuration.core.apply.leader.LeaderPort;
+import io.murmuration.core.apply.leader.LeaderTasks;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.DryRun;

@@ -1,6 +1,6 @@
 package io.murmuration.testkit;
 
-import io.murmuration.actor.codec.GroupCodec;
+import io.murmuration.codec.GroupCodec;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;

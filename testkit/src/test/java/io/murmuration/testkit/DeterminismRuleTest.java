@@ -147,7 +147,7 @@ final class DeterminismRuleTest {
 
     @ParameterizedTest
     @MethodSource("drifting")
-    void tellsTheWayToWhatDiffers(List<Object> told) {
+    void reportsTheCallPathToNondeterministicCode(List<Object> told) {
         JavaClasses classes = new ClassFileImporter().importClasses((Class<?>) told.get(0), Helper.class);
 
         assertThatThrownBy(() -> rule((Class<?>) told.get(0)).check(classes))

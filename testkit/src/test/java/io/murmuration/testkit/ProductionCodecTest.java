@@ -92,7 +92,7 @@ class ProductionCodecTest {
     }
 
     @Test
-    void aMachineThatANodeWouldRefuseIsRefusedWithTheWayOut() {
+    void machineThatANodeWouldRefuseIsRefusedWithTheRemedy() {
         StateMachine<List<Long>> bare = StateMachine.startingFrom(List.<Long>of())
                 .on(Bid.class, (state, bid, meta) -> Applied.of(state, 0))
                 .covering(Bid.class);

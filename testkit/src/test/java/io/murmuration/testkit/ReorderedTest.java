@@ -15,7 +15,7 @@ final class ReorderedTest {
     private static final Set<Integer> HASHED = new HashSet<>(List.of(1, 2, 3));
 
     @Test
-    void turnsHashCollectionsRoundWhereverTheyAre() {
+    void reversesHashCollectionsAtAnyDepth() {
         Basket basket = new Basket(Map.of("a", List.of(HASHED)));
 
         Basket reordered = (Basket) Reordered.of(basket);
@@ -25,7 +25,7 @@ final class ReorderedTest {
     }
 
     @Test
-    void leavesWhatPromisesAnOrderAsItIs() {
+    void leavesOrderedCollectionsUnchanged() {
         Map<Integer, Integer> sorted = new TreeMap<>(Map.of(1, 1, 2, 2));
         Map<Integer, Integer> linked = new LinkedHashMap<>(sorted);
 
@@ -35,7 +35,7 @@ final class ReorderedTest {
 
     /** A fold that declares a CopyOnWriteArrayList would fail with any other list. */
     @Test
-    void givesAClassThatSomebodyMayHaveDeclared() {
+    void keepsTheConcreteCollectionClass() {
         List<Set<Integer>> declared = new CopyOnWriteArrayList<>(List.of(HASHED));
 
         assertThat(Reordered.of(declared)).isInstanceOf(CopyOnWriteArrayList.class);

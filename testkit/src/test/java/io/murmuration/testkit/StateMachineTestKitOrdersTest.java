@@ -177,7 +177,7 @@ class StateMachineTestKitOrdersTest {
     }
 
     @Test
-    void saysWhatWasExpected() {
+    void failedAssertionsReportExpectedAndActual() {
         var then = kit.when(new Reserve("a", 1));
 
         assertThatThrownBy(then::thenEmitted)

@@ -59,7 +59,7 @@ class StateMachineTestKitQueryTest {
     }
 
     @Test
-    void saysWhatWasAnsweredInstead() {
+    void failedAssertionReportsTheActualAnswer() {
         assertThatThrownBy(() -> kit.whenAsked(new Get("a")).thenAnswer(7))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("Get[key=a] was expected to answer 7, but the answer was 0.");

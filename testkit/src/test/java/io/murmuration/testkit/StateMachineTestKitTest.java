@@ -130,7 +130,7 @@ class StateMachineTestKitTest {
     }
 
     @Test
-    void saysWhatWasExpected() {
+    void failedAssertionsReportExpectedAndActual() {
         StateMachineTestKit<Wallet> kit = sound().given(new Put("a", 1));
 
         assertThatThrownBy(() -> kit.when(new Put("a", 1)).thenReply("a=3"))
@@ -161,7 +161,7 @@ class StateMachineTestKitTest {
     }
 
     @Test
-    void catchesAFoldThatDrawsItsOwnRandomness() {
+    void catchesAFoldThatUsesItsOwnRandomGenerator() {
         Random random = new Random(1);
         var kit = noting(0L, (state, note, meta) -> Applied.of(random.nextLong(), "ok"));
 

@@ -71,7 +71,7 @@ public class ClientBenchmark {
             askSome();
             if (sent.peek() instanceof ClientRpc.Open open) {
                 sent.clear();
-                perform(client.received("n2", new ClientRpc.Opened(open.life(), 40), now));
+                perform(client.received("n2", new ClientRpc.Opened(open.gatewayId(), 40), now));
             }
         }
     }
@@ -83,9 +83,9 @@ public class ClientBenchmark {
         ClientRpc.Propose propose = (ClientRpc.Propose) sent.remove();
         List<Outcome> outcomes = new ArrayList<>(propose.proposals().size());
         for (ClientRpc.Proposal each : propose.proposals()) {
-            outcomes.add(new Outcome(each.serial(), each.serial(), reply));
+            outcomes.add(new Outcome(each.sequence(), each.sequence(), reply));
         }
-        perform(client.received("n2", new ClientRpc.Outcomes(propose.life(), propose.session(), outcomes), now));
+        perform(client.received("n2", new ClientRpc.Outcomes(propose.gatewayId(), propose.session(), outcomes), now));
         askSome();
         return answered;
     }
@@ -111,7 +111,7 @@ public class ClientBenchmark {
         perform(client.flush(now));
         wake();
         ClientRpc.ReadIndex asked = (ClientRpc.ReadIndex) sent.removeLast();
-        perform(client.received("n2", new ClientRpc.ReadReady(asked.life(), asked.id(), 17), now));
+        perform(client.received("n2", new ClientRpc.ReadReady(asked.gatewayId(), asked.id(), 17), now));
         wake();
         perform(client.readsDone(queries.remove().handedOver()));
         wake();

@@ -57,7 +57,7 @@ public class LeaderBenchmark {
 
     private final ArrayDeque<Effect> effects = new ArrayDeque<>();
     private ReplicatedLog log = log();
-    private long serial;
+    private long sequenceNumber;
     private long committed;
     private long compacted;
     /** Advances by 1 ns per batch, so nothing times out. */
@@ -71,7 +71,7 @@ public class LeaderBenchmark {
     public void prepare() {
         effects.clear();
         log = log();
-        serial = 0;
+        sequenceNumber = 0;
         committed = 0;
         compacted = 0;
         effects.addAll(log.machineReady(0));
@@ -90,13 +90,13 @@ public class LeaderBenchmark {
         now++;
         List<Proposal> proposals = new ArrayList<>(COMMANDS);
         for (int i = 0; i < COMMANDS; i++) {
-            proposals.add(new Proposal(serial++, COMMAND));
+            proposals.add(new Proposal(sequenceNumber++, COMMAND));
         }
         effects.addAll(log.propose(
-                GATEWAY, new Propose(GATEWAY.incarnation(), serial, 1, 1, proposals), new Moment(now, now)));
+                GATEWAY, new Propose(GATEWAY.incarnation(), sequenceNumber, 1, 1, proposals), new Moment(now, now)));
         perform();
-        if (committed != 1 + serial) {
-            throw new IllegalStateException("Committed " + committed + " of " + (1 + serial) + " entries.");
+        if (committed != 1 + sequenceNumber) {
+            throw new IllegalStateException("Committed " + committed + " of " + (1 + sequenceNumber) + " entries.");
         }
         if (committed - compacted >= COMPACT_EVERY) {
             compacted = committed;

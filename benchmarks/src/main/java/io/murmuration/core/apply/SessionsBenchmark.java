@@ -58,13 +58,13 @@ public class SessionsBenchmark {
     @Benchmark
     public int applyCommand() {
         long session = step % open + 1;
-        long serial = step / open + 1;
+        long sequence = step / open + 1;
         step++;
-        if (sessions.answered(new Proposed(session, serial, Math.max(1, serial - UNANSWERED), command)) != null) {
+        if (sessions.answered(new Proposed(session, sequence, Math.max(1, sequence - UNANSWERED), command)) != null) {
             throw new IllegalStateException(
-                    "Sequence number " + serial + " of session " + session + " already has a reply.");
+                    "Sequence number " + sequence + " of session " + session + " already has a reply.");
         }
-        sessions.remember(session, new Outcome(serial, step, reply));
+        sessions.remember(session, new Outcome(sequence, step, reply));
         return sessions.count();
     }
 }

@@ -43,7 +43,7 @@ final class Documents {
                 .put("groupId", status.groupId())
                 .put("node", status.node())
                 .put("healthy", rules.isHealthy(status))
-                .put("why", status.why())
+                .put("why", status.problem())
                 .put("role", status.role())
                 .put("term", status.term())
                 .put("leader", status.leader())
@@ -119,8 +119,8 @@ final class Documents {
         for (Finding finding : explanation.findings()) {
             findings.addObject()
                     .put("kind", finding.kind().name())
-                    .put("about", finding.about())
-                    .put("sentence", finding.sentence());
+                    .put("about", finding.node())
+                    .put("sentence", finding.message());
         }
         return json;
     }

@@ -168,7 +168,7 @@ final class Drain {
         for (Held each : held) {
             moved.remove(groupOf(each));
             String why = Objects.requireNonNullElse(
-                    each.status().why(), "Its leadership was not moved in time. Drain the node again.");
+                    each.status().problem(), "Its leadership was not moved in time. Drain the node again.");
             remaining.addObject().put("group", groupOf(each)).put("why", failures.getOrDefault(groupOf(each), why));
         }
         moved.forEach(

@@ -125,7 +125,8 @@ final class GroupActions {
     /** The progress is the replica's problem, if it has one. */
     private Operations.Work work(CompletionStage<ObjectNode> result, String activity) {
         return new Operations.Work(
-                result, () -> replica.status().thenApply(status -> Objects.requireNonNullElse(status.why(), activity)));
+                result,
+                () -> replica.status().thenApply(status -> Objects.requireNonNullElse(status.problem(), activity)));
     }
 
     private ObjectNode result() {
@@ -153,7 +154,7 @@ final class GroupActions {
 
     private static ApiException noLeader(Status status) {
         return ApiException.noLeader("Nothing was done, because " + status.node() + " knows no leader of group "
-                + status.group() + ". " + Objects.requireNonNullElse(status.why(), "")
+                + status.group() + ". " + Objects.requireNonNullElse(status.problem(), "")
                 + " Run \"murmuration explain\" with the URLs of all members.");
     }
 
@@ -169,7 +170,7 @@ final class GroupActions {
             return status.change();
         }
         return Objects.requireNonNullElse(
-                status.why(),
+                status.problem(),
                 "Waiting for the leader, " + status.leader() + "; voters " + status.members() + ", learners "
                         + status.learners() + ".");
     }
@@ -243,7 +244,7 @@ final class GroupActions {
                 .thenCompose(begun -> deadline.poll(replica::status, HealthRules::participates))
                 .thenApply(status -> {
                     if (!HealthRules.participates(status)) {
-                        throw ApiException.outcomeUnknown("The replica is not healthy yet. " + status.why());
+                        throw ApiException.outcomeUnknown("The replica is not healthy yet. " + status.problem());
                     }
                     return result().put("applied", status.applied());
                 });
@@ -256,17 +257,17 @@ final class GroupActions {
                     + ", so there is no other state to fetch. Nothing was changed.");
         }
         // Any other replica that is down would ignore the request, or may have no member to fetch a state from.
-        boolean diverged =
-                status.role().equals("stopped") && String.valueOf(status.why()).contains("has diverged");
+        boolean diverged = status.role().equals("stopped")
+                && String.valueOf(status.problem()).contains("has diverged");
         if (!votes && !diverged && !status.role().equals("learner")) {
             throw ApiException.declined(
-                    "A replica in the role " + status.role() + " cannot be reseeded. " + status.why());
+                    "A replica in the role " + status.role() + " cannot be reseeded. " + status.problem());
         }
     }
 
     private CompletionStage<ObjectNode> dismiss(String other) {
         Predicate<Explanation> reports = explanation -> explanation.findings().stream()
-                .anyMatch(finding -> finding.kind() == Finding.Kind.OTHER_GROUP && other.equals(finding.about()));
+                .anyMatch(finding -> finding.kind() == Finding.Kind.OTHER_GROUP && other.equals(finding.node()));
         return replica.explain()
                 .thenCompose(before -> {
                     if (other.equals(node.name()) || !reports.test(before)) {

@@ -62,7 +62,7 @@ final class PendingDocuments {
                     .put("group", status.group())
                     .put("node", status.node())
                     .put("leader", status.leader())
-                    .put("why", status.why())
+                    .put("why", status.problem())
                     .put("index", page.index())
                     .put("total", page.total())
                     .put("next", page.next());

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.murmuration.Membership;
-import io.murmuration.core.model.Printable;
+import io.murmuration.core.model.text.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +85,7 @@ final class RequestBody {
     }
 
     Duration timeout() {
-        return fields.has(TIMEOUT) ? duration(TIMEOUT) : Membership.PATIENCE;
+        return fields.has(TIMEOUT) ? duration(TIMEOUT) : Membership.DEFAULT_TIMEOUT;
     }
 
     Duration duration(String field) {

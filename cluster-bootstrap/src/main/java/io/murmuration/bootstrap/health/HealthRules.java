@@ -48,7 +48,7 @@ public final class HealthRules {
 
     /** A rolling restart moves on once a node is ready, so by then its replicas must count toward their quorums. */
     public static boolean participates(Status status) {
-        return status.leader() != null && status.why() == null;
+        return status.leader() != null && status.problem() == null;
     }
 
     /** The names of this node's sharded services, sorted. */
@@ -112,7 +112,7 @@ public final class HealthRules {
 
     private boolean isCausedByMove(Finding finding, Status status) {
         boolean moving = isMoving(status.group()) && !status.role().equals("stalled") && !isLeftOver(status);
-        String about = finding.about();
+        String about = finding.node();
         return switch (finding.kind()) {
             case MEMBERS_CHANGING, HANDING_OVER -> true;
             case REPLICA_DOWN, NOT_A_MEMBER, NO_LEADER, NOT_APPLIED -> moving;

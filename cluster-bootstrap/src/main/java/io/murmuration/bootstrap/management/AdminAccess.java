@@ -3,7 +3,7 @@ package io.murmuration.bootstrap.management;
 import com.typesafe.config.Config;
 import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
-import io.murmuration.core.model.Printable;
+import io.murmuration.core.model.text.Printable;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -73,7 +73,7 @@ final class ClusterViewsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void hearsANodeThatRemotingDoesNotReach(boolean secured) throws Exception {
+    void showsTheViewOfANodeThatRemotingCannotReach(boolean secured) throws Exception {
         try (ConsoleNodes cluster = new ConsoleNodes(root, secured);
                 PortForwarder forwarder = cluster.forward()) {
             start(cluster);

@@ -61,7 +61,7 @@ final class ConfigCompatibilityTest {
                 .withFallback(defaults(release))
                 .withFallback(ConfigFactory.defaultReference());
 
-        assertThat(GroupSettings.from(config).founders()).containsExactly("n1");
+        assertThat(GroupSettings.from(config).initialMembers()).containsExactly("n1");
     }
 
     @Test

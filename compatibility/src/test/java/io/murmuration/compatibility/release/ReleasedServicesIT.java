@@ -186,7 +186,7 @@ final class ReleasedServicesIT {
                         .as("the replicas of %s", group)
                         .isNotEmpty()
                         .allSatisfy(status -> assertThat(status)
-                                .returns(null, Status::why)
+                                .returns(null, Status::problem)
                                 .returns(0, Status::effects)
                                 .returns(timers, Status::timers)));
     }

@@ -2,6 +2,8 @@ package io.murmuration.actor.cbor;
 
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
+import io.murmuration.codec.cbor.ReleasedRecords;
+import io.murmuration.codec.cbor.SealedTypes;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -87,7 +89,7 @@ public final class Aliases {
         return new IllegalArgumentException("The entry \"" + key + "\" of " + PATH + " " + problem);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return types.isEmpty() && parts.isEmpty();
     }
 
@@ -258,7 +260,7 @@ public final class Aliases {
     }
 
     /** Finds a class that the configuration names. Never call it with a stored name. */
-    static @Nullable Class<?> find(ClassLoader loader, String name) {
+    public static @Nullable Class<?> find(ClassLoader loader, String name) {
         try {
             return Class.forName(name, false, loader);
         } catch (ClassNotFoundException | NoClassDefFoundError absent) {

@@ -9,6 +9,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import io.murmuration.codec.cbor.BlocksInput;
+import io.murmuration.codec.cbor.BlocksOutput;
+import io.murmuration.codec.cbor.CborTags;
+import io.murmuration.codec.cbor.ConversionTracker;
+import io.murmuration.codec.cbor.EscapingGenerator;
+import io.murmuration.codec.cbor.IterationOrder;
+import io.murmuration.codec.cbor.LargeContainers;
+import io.murmuration.codec.cbor.Migration;
+import io.murmuration.codec.cbor.MigrationModule;
+import io.murmuration.codec.cbor.PlainRecordReader;
+import io.murmuration.codec.cbor.PlainRecordWriter;
+import io.murmuration.codec.cbor.WriteMode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +52,7 @@ public final class CborMapping {
 
     /** Opens the same bytes as often as needed. */
     @FunctionalInterface
-    interface Source {
+    public interface Source {
         JsonParser open() throws IOException;
     }
 
@@ -48,8 +60,8 @@ public final class CborMapping {
      * Creates the mapping of a type.
      *
      * @param plain the application's mapper
-     * @param tagged that mapper with {@link TaggedEncodingModule}
-     * @param sorting that mapper with {@link SortedModule} as well
+     * @param tagged that mapper with {@code TaggedEncodingModule}
+     * @param sorting that mapper with {@code SortedModule} as well
      * @param migrating the tagged mapper with {@link MigrationModule}
      */
     CborMapping(
@@ -175,7 +187,7 @@ public final class CborMapping {
         return value;
     }
 
-    void requireUnchanged(Object value, ConversionTracker conversions, Source source) throws IOException {
+    public void requireUnchanged(Object value, ConversionTracker conversions, Source source) throws IOException {
         Map<String, Long> stored;
         try (JsonParser in = source.open()) {
             stored = conversions.checksums(in);

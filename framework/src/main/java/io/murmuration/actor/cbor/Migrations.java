@@ -2,6 +2,10 @@ package io.murmuration.actor.cbor;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.typesafe.config.ConfigObject;
+import io.murmuration.codec.cbor.InstanceFields;
+import io.murmuration.codec.cbor.Manifest;
+import io.murmuration.codec.cbor.Migration;
+import io.murmuration.codec.cbor.ReachableClasses;
 import io.murmuration.core.model.Codec.CodecException;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
@@ -56,7 +60,7 @@ public final class Migrations {
         return migrations;
     }
 
-    static IllegalArgumentException invalid(String key, String problem) {
+    public static IllegalArgumentException invalid(String key, String problem) {
         return new IllegalArgumentException("The entry \"" + key + "\" of " + PATH + " " + problem);
     }
 

@@ -9,7 +9,12 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.JsonValueSerializer;
-import io.murmuration.actor.cbor.Difference.Severity;
+import io.murmuration.codec.cbor.ContainerComparison;
+import io.murmuration.codec.cbor.Difference;
+import io.murmuration.codec.cbor.Difference.Severity;
+import io.murmuration.codec.cbor.EscapingGenerator;
+import io.murmuration.codec.cbor.InstanceFields;
+import io.murmuration.codec.cbor.WriteMode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Array;
@@ -110,7 +115,7 @@ public final class RoundTrip {
 
         @Nullable
         @SuppressWarnings("ReferenceEquality") // a shared object needs no comparison
-        Difference compare(@Nullable Object before, @Nullable Object after) {
+        public Difference compare(@Nullable Object before, @Nullable Object after) {
             if (before == after) {
                 return null;
             }
@@ -407,7 +412,7 @@ public final class RoundTrip {
         }
     };
 
-    static boolean declares(Class<?> type, String method) {
+    public static boolean declares(Class<?> type, String method) {
         return OVERRIDDEN.get(type).contains(method);
     }
 }

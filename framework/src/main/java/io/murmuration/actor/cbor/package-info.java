@@ -1,5 +1,6 @@
 /**
- * The CBOR serializer for application types, and the comparison that verifies each encoding.
+ * The entry points of {@code codec.cbor}. They stay here because released configurations name the serializer, whose
+ * signatures name the others.
  *
  * <p>Internal: these types may change in any build.
  */

@@ -1,25 +1,25 @@
 package io.murmuration.actor.driver;
 
 import io.murmuration.actor.GatewayMessage;
-import io.murmuration.core.founding.Founding;
+import io.murmuration.core.bootstrap.Bootstrap;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Remedy;
+import io.murmuration.core.model.text.Remedy;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the gateway and the operator why a replica has not joined its group, and who the members are. */
 final class BootstrapReporter {
-    private final Founding core;
+    private final Bootstrap core;
     private final String group;
     private final GroupDriver.Host host;
     private @Nullable String obstacle;
     private Optional<UUID> elsewhere = Optional.empty();
     private Members members = Members.NONE;
 
-    BootstrapReporter(Founding core, String group, GroupDriver.Host host) {
+    BootstrapReporter(Bootstrap core, String group, GroupDriver.Host host) {
         this.group = group;
         this.core = core;
         this.host = host;
@@ -33,11 +33,11 @@ final class BootstrapReporter {
             host.logOnce(core.stranger(from).orElse(null), true);
         }
         reportObstacle(joined);
-        if (rpc instanceof FoundingRpc.Knows known
+        if (rpc instanceof FoundingRpc.GroupExists known
                 && known.group().equals(core.elsewhere().orElse(null))) {
             announce(known.members());
         }
-        if (rpc instanceof FoundingRpc.AreYouEmpty) {
+        if (rpc instanceof FoundingRpc.BootstrapProbe) {
             host.guide(from.node(), members);
         }
     }

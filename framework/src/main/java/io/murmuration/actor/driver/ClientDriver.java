@@ -141,7 +141,7 @@ public final class ClientDriver implements Effect.Port {
 
     @Override
     public void send(Effect.Send send) {
-        Wire wire = new Wire(id, new Peer(node, send.rpc().life()), send.rpc());
+        Wire wire = new Wire(id, new Peer(node, send.rpc().gatewayId()), send.rpc());
         if (replicaUp && send.node().equals(node)) {
             host.toLog(wire);
         } else {
@@ -154,7 +154,7 @@ public final class ClientDriver implements Effect.Port {
         host.send(
                 Endpoint.GATEWAY,
                 send.node(),
-                new Wire(id, new Peer(node, send.rpc().life()), send.rpc()));
+                new Wire(id, new Peer(node, send.rpc().gatewayId()), send.rpc()));
     }
 
     @Override

@@ -71,7 +71,7 @@ public final class ElectionDriver implements Effect.Port {
     /** Handles one message. An exception means that the whole replica must stop. */
     public void receive(ElectionMessage message) {
         // All groups of a node get these at the same time.
-        batching = message instanceof ElectionMessage.Together
+        batching = message instanceof ElectionMessage.BatchedHeartbeat
                 || message instanceof ElectionMessage.Wake
                 || message instanceof ElectionMessage.Silent;
         perform(decide(message, host.nanos()));
@@ -87,10 +87,10 @@ public final class ElectionDriver implements Effect.Port {
     private List<Effect> decide(ElectionMessage message, long now) {
         if (message instanceof Wire wire) {
             return fromNode(wire, now);
-        } else if (message instanceof ElectionMessage.Together m) {
+        } else if (message instanceof ElectionMessage.BatchedHeartbeat m) {
             return fromNode(m.wire(), now);
         } else if (message instanceof ElectionMessage.ConfirmRead m) {
-            return core.confirmRead(m.gateway(), m.life(), m.id(), m.index(), m.term(), now);
+            return core.confirmRead(m.gateway(), m.gatewayId(), m.id(), m.index(), m.term(), now);
         } else if (message instanceof ElectionMessage.LeaderHeard m) {
             return core.leaderHeard(m.term(), m.leader(), now);
         } else if (message instanceof StoreMessage.Written m) {
@@ -103,11 +103,11 @@ public final class ElectionDriver implements Effect.Port {
             return core.membersChanged(m.members(), m.mayStand(), now);
         } else if (message instanceof ElectionMessage.SteppedDown m) {
             return core.steppedDown(m.term(), now);
-        } else if (message instanceof ElectionMessage.LogPulse m) {
+        } else if (message instanceof ElectionMessage.LogHealth m) {
             return core.logPulse(m.last(), m.commit(), m.writing(), m.written(), now);
-        } else if (message instanceof ElectionMessage.MachinePulse m) {
+        } else if (message instanceof ElectionMessage.MachineHealth m) {
             return core.machinePulse(m.applied(), now);
-        } else if (message instanceof ElectionMessage.HandOver m) {
+        } else if (message instanceof ElectionMessage.TransferStep m) {
             return core.handOver(m.term(), m.step(), now);
         } else if (message instanceof ElectionMessage.SuspendLease m) {
             core.suspendLease(m.term(), m.suspended());
@@ -206,12 +206,12 @@ public final class ElectionDriver implements Effect.Port {
 
     @Override
     public void askLogPulse() {
-        host.toLog(new LogMessage.Pulse());
+        host.toLog(new LogMessage.HealthProbe());
     }
 
     @Override
     public void askMachinePulse() {
-        host.toMachine(new MachineMessage.Pulse());
+        host.toMachine(new MachineMessage.HealthProbe());
     }
 
     @Override
@@ -226,7 +226,7 @@ public final class ElectionDriver implements Effect.Port {
 
     @Override
     public void handOver(long term, HandOverStep step) {
-        host.toLog(new LogMessage.HandOver(term, step));
+        host.toLog(new LogMessage.TransferStep(term, step));
     }
 
     @Override
@@ -237,7 +237,7 @@ public final class ElectionDriver implements Effect.Port {
     @Override
     public void doze(List<String> nodes) {
         detector.relyOn(nodes);
-        host.toLog(new LogMessage.Doze(!nodes.isEmpty()));
+        host.toLog(new LogMessage.Quiesce(!nodes.isEmpty()));
     }
 
     @Override

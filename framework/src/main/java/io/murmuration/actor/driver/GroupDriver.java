@@ -5,10 +5,9 @@ import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
-import io.murmuration.core.founding.Founding;
-import io.murmuration.core.founding.HaltedReplica;
-import io.murmuration.core.founding.PeerMonitor;
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.bootstrap.Bootstrap;
+import io.murmuration.core.bootstrap.HaltedReplica;
+import io.murmuration.core.bootstrap.PeerMonitor;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
@@ -20,6 +19,7 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.ReplicaMetadata;
 import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.time.Deadline;
 import io.murmuration.spi.Ancestry;
 import java.util.Collection;
 import java.util.List;
@@ -31,10 +31,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a replica from its recovered journal to the start of its actors, by driving {@link Founding}. Afterwards it
+ * Takes a replica from its recovered journal to the start of its actors, by driving {@link Bootstrap}. Afterwards it
  * handles the messages about membership that do not go through the log. Not thread-safe.
  */
-public final class GroupDriver implements Founding.Port {
+public final class GroupDriver implements Bootstrap.Port {
     /**
      * The settings of the replica.
      *
@@ -83,7 +83,7 @@ public final class GroupDriver implements Founding.Port {
     }
 
     private final Settings settings;
-    private final Founding core;
+    private final Bootstrap core;
     private final Host host;
     private final BootstrapReporter reporter;
     private final StoreRecord.@Nullable Erased tombstone;
@@ -99,7 +99,7 @@ public final class GroupDriver implements Founding.Port {
     /** What follows the write in flight, unless it is one of the core's. */
     private @Nullable Runnable afterWrite;
 
-    public GroupDriver(Settings settings, Founding core, Recovered journal, Host host) {
+    public GroupDriver(Settings settings, Bootstrap core, Recovered journal, Host host) {
         this.settings = settings;
         this.core = core;
         this.journal = journal;
@@ -205,15 +205,18 @@ public final class GroupDriver implements Founding.Port {
             return;
         }
         boolean foreign = replica != null && wire.group() != null && !replica.owns(wire);
-        boolean asks = rpc instanceof FoundingRpc.AreYouEmpty;
+        boolean asks = rpc instanceof FoundingRpc.BootstrapProbe;
         if ((asks || !foreign) && (peers == null || peers.answers(wire))) {
             boolean halted = wire.from().incarnation().equals(FoundingRpc.HALTED);
-            perform(halted && rpc instanceof FoundingRpc.Knows known ? core.onHalted(from, known) : core.on(from, rpc));
+            perform(
+                    halted && rpc instanceof FoundingRpc.GroupExists known
+                            ? core.onHalted(from, known)
+                            : core.on(from, rpc));
         }
         if (!foreign && (peers == null || !peers.forwards())) {
             reporter.heard(wire.from(), rpc, replica != null);
         }
-        if (running && !foreign && !hasLeader && rpc instanceof FoundingRpc.Leads leads) {
+        if (running && !foreign && !hasLeader && rpc instanceof FoundingRpc.LeaderAnnouncement leads) {
             // This replica was removed, and all members that its log names may have left since.
             reporter.announce(leads.members().bare());
         }
@@ -230,10 +233,10 @@ public final class GroupDriver implements Founding.Port {
         Optional<Peer> met = core.met(from, rpc);
         if (met.isPresent()) {
             host.toLog(new LogMessage.Met(met.get()));
-        } else if (rpc instanceof FoundingRpc.Knows known) {
-            host.toLog(new LogMessage.Strays(from.node(), known.group()));
+        } else if (rpc instanceof FoundingRpc.GroupExists known) {
+            host.toLog(new LogMessage.ForeignNode(from.node(), known.group()));
         } else if (rpc instanceof FoundingRpc.HoldsBackup backup) {
-            host.toLog(new LogMessage.Strays(from.node(), new UUID(backup.origin(), 0)));
+            host.toLog(new LogMessage.ForeignNode(from.node(), new UUID(backup.origin(), 0)));
         }
     }
 
@@ -338,8 +341,8 @@ public final class GroupDriver implements Founding.Port {
         }
     }
 
-    private void perform(List<Founding.Effect> effects) {
-        for (Founding.Effect effect : effects) {
+    private void perform(List<Bootstrap.Effect> effects) {
+        for (Bootstrap.Effect effect : effects) {
             host.beforeEffect(effect);
             effect.to(this);
         }

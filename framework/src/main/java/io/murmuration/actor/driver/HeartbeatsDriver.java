@@ -112,7 +112,9 @@ public final class HeartbeatsDriver {
         } else if (wire.body() instanceof NodeRpc.Beats beats) {
             for (Heartbeats.Arrived beat : Heartbeats.arrived(from, beats)) {
                 vigil.speaks(from, beat.name());
-                deliver(beat.name(), new ElectionMessage.Together(new Wire(beat.group(), beat.from(), beat.message())));
+                deliver(
+                        beat.name(),
+                        new ElectionMessage.BatchedHeartbeat(new Wire(beat.group(), beat.from(), beat.message())));
             }
         }
     }

@@ -71,7 +71,7 @@ public final class LogDriver {
             return core.proposeOwn(m.term(), m.payloads(), moment(now));
         } else if (message instanceof LogMessage.FollowLeadership) {
             return core.followLeadership();
-        } else if (message instanceof LogMessage.Pulse) {
+        } else if (message instanceof LogMessage.HealthProbe) {
             return core.pulse();
         } else if (message instanceof LogMessage.Wake) {
             timer.fired();
@@ -84,9 +84,9 @@ public final class LogDriver {
             return core.follow(m.term(), m.leader());
         } else if (message instanceof LogMessage.Resign m) {
             return core.resign(m.term());
-        } else if (message instanceof LogMessage.Doze m) {
-            return core.doze(m.dozes(), now);
-        } else if (message instanceof LogMessage.HandOver m) {
+        } else if (message instanceof LogMessage.Quiesce m) {
+            return core.doze(m.quiescent(), now);
+        } else if (message instanceof LogMessage.TransferStep m) {
             return core.handOver(m.term(), m.step(), now);
         } else if (message instanceof LogMessage.MachineReady m) {
             return core.machineReady(m.index());
@@ -136,8 +136,8 @@ public final class LogDriver {
             return core.members().described(m.from(), m.message());
         } else if (message instanceof LogMessage.DeletedAt m) {
             return core.members().deletedAt(m.index());
-        } else if (message instanceof LogMessage.Strays m) {
-            core.members().strays(m.node(), m.group());
+        } else if (message instanceof LogMessage.ForeignNode m) {
+            core.members().foreignNode(m.node(), m.group());
         } else if (message instanceof LogMessage.Notices m) {
             notices = m.notices();
         } else if (message instanceof LogMessage.HaltBelow m) {

@@ -14,7 +14,7 @@ import io.murmuration.core.log.Port;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Remedy;
+import io.murmuration.core.model.text.Remedy;
 
 /** Turns the effects of a {@link ReplicatedLog} into messages. Not thread-safe. */
 final class LogRouter implements Port {
@@ -126,14 +126,14 @@ final class LogRouter implements Port {
     }
 
     @Override
-    public void logPulse(Effect.LogPulse effect) {
+    public void logHealth(Effect.LogPulse effect) {
         host.toElection(
-                new ElectionMessage.LogPulse(effect.last(), effect.commit(), effect.writing(), effect.written()));
+                new ElectionMessage.LogHealth(effect.last(), effect.commit(), effect.writing(), effect.written()));
     }
 
     @Override
-    public void handOver(Effect.HandOver effect) {
-        host.toElection(new ElectionMessage.HandOver(effect.term(), effect.step()));
+    public void transferStep(Effect.HandOver effect) {
+        host.toElection(new ElectionMessage.TransferStep(effect.term(), effect.step()));
     }
 
     @Override

@@ -5,9 +5,9 @@ import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.client.ContactLookup;
 import io.murmuration.core.client.Lookup;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -129,7 +129,7 @@ public final class LookupDriver {
             nodes.addAll(lookup.members());
             host.announceAddress(nodes);
         }
-        Wire probe = new Wire(null, new Peer(node, FoundingRpc.CLIENT), new FoundingRpc.AreYouEmpty());
+        Wire probe = new Wire(null, new Peer(node, FoundingRpc.CLIENT), new FoundingRpc.BootstrapProbe());
         next.forEach(other -> host.send(Endpoint.GROUP, other, probe));
     }
 

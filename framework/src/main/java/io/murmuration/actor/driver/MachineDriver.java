@@ -9,13 +9,13 @@ import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
-import io.murmuration.core.apply.LeaderCounts;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.Port;
 import io.murmuration.core.apply.Reader;
 import io.murmuration.core.apply.Told;
-import io.murmuration.core.apply.UnreadableValues;
 import io.murmuration.core.apply.Watcher;
+import io.murmuration.core.apply.leader.LeaderCounts;
+import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.MachineRpc;
@@ -129,7 +129,7 @@ public final class MachineDriver implements Port {
             return core.read(m.index(), m.reader()::read);
         } else if (message instanceof MachineMessage.Watch m) {
             return core.watches().ask(m.question());
-        } else if (message instanceof MachineMessage.Pulse) {
+        } else if (message instanceof MachineMessage.HealthProbe) {
             return core.pulse();
         } else if (message instanceof Wire wire) {
             return fromNode(wire);
@@ -222,7 +222,7 @@ public final class MachineDriver implements Port {
 
     @Override
     public void pulse(long applied) {
-        host.toElection(new ElectionMessage.MachinePulse(applied));
+        host.toElection(new ElectionMessage.MachineHealth(applied));
     }
 
     @Override

@@ -4,9 +4,9 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.Wire;
-import io.murmuration.core.founding.HaltedReplica;
-import io.murmuration.core.founding.PeerMonitor;
-import io.murmuration.core.founding.PeerPort;
+import io.murmuration.core.bootstrap.HaltedReplica;
+import io.murmuration.core.bootstrap.PeerMonitor;
+import io.murmuration.core.bootstrap.PeerPort;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
@@ -14,8 +14,8 @@ import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.core.model.Remedy;
 import io.murmuration.core.model.StartingPoint;
+import io.murmuration.core.model.text.Remedy;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.function.Consumer;
@@ -143,7 +143,7 @@ final class PeerDriver implements PeerPort {
     public void send(String node, FoundingRpc rpc) {
         host.beforeEffect(rpc);
         Wire wire = replica.wire(rpc);
-        if (halted != null && rpc instanceof FoundingRpc.Knows) {
+        if (halted != null && rpc instanceof FoundingRpc.GroupExists) {
             wire = new Wire(wire.group(), new Peer(replica.self().node(), FoundingRpc.HALTED), rpc);
         }
         host.send(Endpoint.GROUP, node, wire);
@@ -160,7 +160,7 @@ final class PeerDriver implements PeerPort {
     }
 
     @Override
-    public void described(Peer from, FoundingRpc.Leads message) {
+    public void described(Peer from, FoundingRpc.LeaderAnnouncement message) {
         host.toLog(new LogMessage.Described(from, message));
     }
 

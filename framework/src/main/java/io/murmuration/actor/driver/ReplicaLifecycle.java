@@ -9,8 +9,7 @@ import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
-import io.murmuration.core.founding.Founding;
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.bootstrap.Bootstrap;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.Halt;
@@ -18,6 +17,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
 import java.time.Duration;
 import java.util.Collection;
@@ -39,12 +39,16 @@ public final class ReplicaLifecycle {
     /**
      * The settings of the replica.
      *
-     * @param founders the initial members
-     * @param mayFound whether this node may bootstrap the group
-     * @param foundsOnce whether only this process may
+     * @param initialMembers the initial members
+     * @param mayBootstrap whether this node may bootstrap the group
+     * @param bootstrapsOnce whether only this process may
      */
     public record Settings(
-            String node, List<String> founders, boolean mayFound, boolean foundsOnce, GroupDriver.Settings driver) {}
+            String node,
+            List<String> initialMembers,
+            boolean mayBootstrap,
+            boolean bootstrapsOnce,
+            GroupDriver.Settings driver) {}
 
     /** The group actor or simulated node. */
     public interface Host {
@@ -80,7 +84,7 @@ public final class ReplicaLifecycle {
     /** The actors of one run. They call {@link #joined}, {@link #startFrom} and {@link #haltLifted} for the driver. */
     public interface Actors extends GroupDriver.Host {
         /** Creates the core of this run, with the random ids that it needs. */
-        Founding founding(Settings settings, boolean mayFound, @Nullable UUID incarnation);
+        Bootstrap bootstrap(Settings settings, boolean mayBootstrap, @Nullable UUID incarnation);
 
         /** Whether election, log and state machine have started. */
         boolean running();
@@ -215,7 +219,7 @@ public final class ReplicaLifecycle {
             stop(refusal);
         } else {
             mode = mode.loaded();
-            Founding core = actors().founding(settings, mode.mayFound(settings, journal), journal.incarnation());
+            Bootstrap core = actors().bootstrap(settings, mode.mayBootstrap(settings, journal), journal.incarnation());
             GroupDriver driver = new GroupDriver(settings.driver(), core, journal, actors());
             run().members = journal.members();
             run().driver = driver;

@@ -33,9 +33,9 @@ public record StartMode(
     }
 
     /** A node whose replica was removed knows that the group exists, whatever its settings say. */
-    boolean mayFound(ReplicaLifecycle.Settings settings, Recovered journal) {
+    boolean mayBootstrap(ReplicaLifecycle.Settings settings, Recovered journal) {
         StoreRecord.Erased erased = journal.metadata().erased();
-        return create || (settings.mayFound() && (erased == null || erased.deleted()));
+        return create || (settings.mayBootstrap() && (erased == null || erased.deleted()));
     }
 
     /** Whether the journal holds nothing but the tombstone of a group that is to stay deleted. */
@@ -47,7 +47,7 @@ public record StartMode(
     /** Why the replica must not run, or null. If the bootstrap option were tolerated, operators would leave it set. */
     @Nullable
     String refusal(ReplicaLifecycle.Settings settings, Recovered journal) {
-        return first && journal.group() != null && isFirstFounder(settings)
+        return first && journal.group() != null && isFirstInitialMember(settings)
                 ? "This node was started with --bootstrap (murmuration.found = once), but its group exists already."
                         + " Restart it without that option, which would create a second group after a lost disk."
                 : null;
@@ -55,17 +55,18 @@ public record StartMode(
 
     /** A warning if this node would bootstrap a second group after losing its disk, or null. */
     static @Nullable String risk(ReplicaLifecycle.Settings settings, Members members) {
-        boolean exposed = settings.mayFound()
-                && !settings.foundsOnce()
-                && isFirstFounder(settings)
-                && !settings.founders().containsAll(members.votingNodes());
+        boolean exposed = settings.mayBootstrap()
+                && !settings.bootstrapsOnce()
+                && isFirstInitialMember(settings)
+                && !settings.initialMembers().containsAll(members.votingNodes());
         return exposed
-                ? "The group has voters that murmuration.members " + settings.founders() + " does not name. If those"
+                ? "The group has voters that murmuration.members " + settings.initialMembers()
+                        + " does not name. If those"
                         + " nodes lose their disks, this one bootstraps a second group. Set murmuration.found = never."
                 : null;
     }
 
-    private static boolean isFirstFounder(ReplicaLifecycle.Settings settings) {
-        return settings.founders().get(0).equals(settings.node());
+    private static boolean isFirstInitialMember(ReplicaLifecycle.Settings settings) {
+        return settings.initialMembers().get(0).equals(settings.node());
     }
 }

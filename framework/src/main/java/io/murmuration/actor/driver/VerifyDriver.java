@@ -104,7 +104,7 @@ public final class VerifyDriver {
             collect(report.comparison(), wire);
             return true;
         }
-        return !running.isEmpty() && wire.body() instanceof ClientRpc answer && collect(answer.life(), wire);
+        return !running.isEmpty() && wire.body() instanceof ClientRpc answer && collect(answer.gatewayId(), wire);
     }
 
     private void forward(Wire wire, HashWanted wanted) {

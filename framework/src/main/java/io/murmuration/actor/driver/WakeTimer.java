@@ -1,6 +1,6 @@
 package io.murmuration.actor.driver;
 
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.time.Deadline;
 
 /**
  * Keeps a driver's timer at or before its core's next deadline. Most deadlines move before they are reached, and an

@@ -1,9 +1,9 @@
 package io.murmuration.actor.format;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc.Control;
-import io.murmuration.core.model.ClientRpc.Ruled;
-import io.murmuration.core.model.Order;
-import io.murmuration.core.model.Ruling;
+import io.murmuration.core.model.ClientRpc.ControlReply;
 import io.murmuration.core.model.Ticket;
 
 /** The binary formats of admin requests and their results. */
@@ -25,23 +25,23 @@ final class AdminFormats {
 
     static void write(BinaryOutput out, Control message) {
         out.number(message.id());
-        write(out, message.order());
-        out.number(message.patienceMillis());
+        write(out, message.adminRequest());
+        out.number(message.timeoutMillis());
         out.optional(message.ticket(), AdminFormats::write);
     }
 
     static Control control(BinaryInput in) {
-        return new Control(in.uuid(), in.number(), order(in), in.number(), in.optional(AdminFormats::ticket));
+        return new Control(in.uuid(), in.number(), adminRequest(in), in.number(), in.optional(AdminFormats::ticket));
     }
 
-    static void write(BinaryOutput out, Ruled message) {
+    static void write(BinaryOutput out, ControlReply message) {
         out.number(message.id());
-        write(out, message.ruling());
+        write(out, message.response());
         out.number(message.term());
     }
 
-    static Ruled ruled(BinaryInput in) {
-        return new Ruled(in.uuid(), in.number(), ruling(in), in.number());
+    static ControlReply controlReply(BinaryInput in) {
+        return new ControlReply(in.uuid(), in.number(), response(in), in.number());
     }
 
     private static void write(BinaryOutput out, Ticket ticket) {
@@ -53,71 +53,71 @@ final class AdminFormats {
         return new Ticket(in.number(), in.number());
     }
 
-    private static void write(BinaryOutput out, Order order) {
-        if (order instanceof Order.AddMembers add) {
+    private static void write(BinaryOutput out, AdminRequest adminRequest) {
+        if (adminRequest instanceof AdminRequest.AddMembers add) {
             out.octet(ADD);
             out.list(add.nodes(), BinaryOutput::text);
-        } else if (order instanceof Order.RemoveMembers remove) {
+        } else if (adminRequest instanceof AdminRequest.RemoveMembers remove) {
             out.octet(REMOVE);
             out.list(remove.nodes(), BinaryOutput::text);
-        } else if (order instanceof Order.SetMembers set) {
+        } else if (adminRequest instanceof AdminRequest.SetMembers set) {
             out.octet(SET);
             out.list(set.nodes(), BinaryOutput::text);
-        } else if (order instanceof Order.ReplaceMember replace) {
+        } else if (adminRequest instanceof AdminRequest.ReplaceMember replace) {
             out.octet(REPLACE);
             out.text(replace.node());
-        } else if (order instanceof Order.HandOver handOver) {
+        } else if (adminRequest instanceof AdminRequest.TransferLeadership transfer) {
             out.octet(HAND_OVER);
-            out.optional(handOver.to(), BinaryOutput::text);
-        } else if (order instanceof Order.DeleteGroup) {
+            out.optional(transfer.to(), BinaryOutput::text);
+        } else if (adminRequest instanceof AdminRequest.DeleteGroup) {
             out.octet(DELETE_GROUP);
         } else {
-            throw new IllegalArgumentException("There is no binary format for the admin request " + order + ".");
+            throw new IllegalArgumentException("There is no binary format for the admin request " + adminRequest + ".");
         }
     }
 
-    private static Order order(BinaryInput in) {
+    private static AdminRequest adminRequest(BinaryInput in) {
         int kind = in.octet();
         return switch (kind) {
-            case ADD -> new Order.AddMembers(in.list(BinaryInput::text));
-            case REMOVE -> new Order.RemoveMembers(in.list(BinaryInput::text));
-            case SET -> new Order.SetMembers(in.list(BinaryInput::text));
-            case REPLACE -> new Order.ReplaceMember(in.text());
-            case HAND_OVER -> new Order.HandOver(in.optional(BinaryInput::text));
-            case DELETE_GROUP -> new Order.DeleteGroup();
+            case ADD -> new AdminRequest.AddMembers(in.list(BinaryInput::text));
+            case REMOVE -> new AdminRequest.RemoveMembers(in.list(BinaryInput::text));
+            case SET -> new AdminRequest.SetMembers(in.list(BinaryInput::text));
+            case REPLACE -> new AdminRequest.ReplaceMember(in.text());
+            case HAND_OVER -> new AdminRequest.TransferLeadership(in.optional(BinaryInput::text));
+            case DELETE_GROUP -> new AdminRequest.DeleteGroup();
             default -> throw new MalformedException("Admin request kind " + kind + " is unknown.");
         };
     }
 
-    private static void write(BinaryOutput out, Ruling ruling) {
-        if (ruling instanceof Ruling.Settled settled) {
+    private static void write(BinaryOutput out, AdminResponse response) {
+        if (response instanceof AdminResponse.Completed settled) {
             out.octet(SETTLED);
             ModelFormat.write(out, settled.members());
-        } else if (ruling instanceof Ruling.Underway underway) {
+        } else if (response instanceof AdminResponse.InProgress underway) {
             out.octet(UNDERWAY);
             out.text(underway.how());
-        } else if (ruling instanceof Ruling.Declined declined) {
+        } else if (response instanceof AdminResponse.Declined declined) {
             out.octet(DECLINED);
             out.text(declined.why());
-        } else if (ruling instanceof Ruling.NotLeader notLeader) {
+        } else if (response instanceof AdminResponse.NotLeader notLeader) {
             out.octet(NOT_LEADER);
             out.optional(notLeader.leader(), BinaryOutput::text);
-        } else if (ruling instanceof Ruling.StillWanted asked) {
+        } else if (response instanceof AdminResponse.TicketIssued asked) {
             out.octet(STILL_WANTED);
             write(out, asked.ticket());
         } else {
-            throw new IllegalArgumentException("There is no binary format for the admin result " + ruling + ".");
+            throw new IllegalArgumentException("There is no binary format for the admin result " + response + ".");
         }
     }
 
-    private static Ruling ruling(BinaryInput in) {
+    private static AdminResponse response(BinaryInput in) {
         int kind = in.octet();
         return switch (kind) {
-            case SETTLED -> new Ruling.Settled(ModelFormat.members(in));
-            case UNDERWAY -> new Ruling.Underway(in.text());
-            case DECLINED -> new Ruling.Declined(in.text());
-            case NOT_LEADER -> new Ruling.NotLeader(in.optional(BinaryInput::text));
-            case STILL_WANTED -> new Ruling.StillWanted(ticket(in));
+            case SETTLED -> new AdminResponse.Completed(ModelFormat.members(in));
+            case UNDERWAY -> new AdminResponse.InProgress(in.text());
+            case DECLINED -> new AdminResponse.Declined(in.text());
+            case NOT_LEADER -> new AdminResponse.NotLeader(in.optional(BinaryInput::text));
+            case STILL_WANTED -> new AdminResponse.TicketIssued(ticket(in));
             default -> throw new MalformedException("Admin result kind " + kind + " is unknown.");
         };
     }

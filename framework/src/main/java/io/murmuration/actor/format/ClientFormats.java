@@ -3,6 +3,7 @@ package io.murmuration.actor.format;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Answer;
 import io.murmuration.core.model.ClientRpc.Control;
+import io.murmuration.core.model.ClientRpc.ControlReply;
 import io.murmuration.core.model.ClientRpc.IsAt;
 import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Opened;
@@ -18,7 +19,6 @@ import io.murmuration.core.model.ClientRpc.ReadRefused;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Refused;
 import io.murmuration.core.model.ClientRpc.Reply;
-import io.murmuration.core.model.ClientRpc.Ruled;
 import io.murmuration.core.model.Rpc;
 import java.util.List;
 
@@ -68,7 +68,7 @@ final class ClientFormats {
                 client("ci", IsAt.class, (out, it) -> out.text(it.address()), in -> new IsAt(in.uuid(), in.text())),
                 client("cx", QueryRefused.class, ClientFormats::write, ClientFormats::queryRefused),
                 client("co", 2, Control.class, AdminFormats::write, AdminFormats::control),
-                client("cd", 2, Ruled.class, AdminFormats::write, AdminFormats::ruled));
+                client("cd", 2, ControlReply.class, AdminFormats::write, AdminFormats::controlReply));
     }
 
     private static <T extends ClientRpc> Format<T> client(
@@ -84,7 +84,7 @@ final class ClientFormats {
                 version,
                 type,
                 (out, message) -> {
-                    out.uuid(message.life());
+                    out.uuid(message.gatewayId());
                     fieldWriter.write(out, message);
                 },
                 reader);
@@ -95,7 +95,7 @@ final class ClientFormats {
         out.number(message.session());
         out.number(message.lowest());
         out.list(message.proposals(), (to, proposal) -> {
-            to.number(proposal.serial());
+            to.number(proposal.sequence());
             ModelFormat.write(to, proposal.command());
         });
     }
@@ -111,7 +111,7 @@ final class ClientFormats {
 
     private static void write(BinaryOutput out, Refused message) {
         out.number(message.batch());
-        out.list(message.serials(), BinaryOutput::number);
+        out.list(message.sequences(), BinaryOutput::number);
         out.octet(code(message.refusal()));
         out.optional(message.leader(), BinaryOutput::text);
         out.flag(message.surely());
@@ -138,7 +138,7 @@ final class ClientFormats {
 
     /** Snapshots use this format too, so a change requires a new version of both the message and the snapshot. */
     static void write(BinaryOutput out, Outcome outcome) {
-        out.number(outcome.serial());
+        out.number(outcome.sequence());
         out.number(outcome.index());
         write(out, outcome.reply());
     }
@@ -169,7 +169,7 @@ final class ClientFormats {
     private static void write(BinaryOutput out, Query message) {
         out.number(message.id());
         ModelFormat.write(out, message.query());
-        out.number(message.patienceMillis());
+        out.number(message.timeoutMillis());
     }
 
     private static Query query(BinaryInput in) {

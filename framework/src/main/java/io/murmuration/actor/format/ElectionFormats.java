@@ -9,11 +9,11 @@ import io.murmuration.core.model.ElectionRpc.PreVoteReply;
 import io.murmuration.core.model.ElectionRpc.RequestVote;
 import io.murmuration.core.model.ElectionRpc.VoteReply;
 import io.murmuration.core.model.FoundingRpc;
-import io.murmuration.core.model.FoundingRpc.AreYouEmpty;
+import io.murmuration.core.model.FoundingRpc.BootstrapProbe;
+import io.murmuration.core.model.FoundingRpc.CreateGroup;
 import io.murmuration.core.model.FoundingRpc.Empty;
-import io.murmuration.core.model.FoundingRpc.Found;
+import io.murmuration.core.model.FoundingRpc.GroupExists;
 import io.murmuration.core.model.FoundingRpc.Invited;
-import io.murmuration.core.model.FoundingRpc.Knows;
 import io.murmuration.core.model.Rpc;
 import java.util.List;
 
@@ -39,13 +39,13 @@ final class ElectionFormats {
     }
 
     /** {@return a format for each {@link FoundingRpc}} */
-    static List<Format<? extends Rpc>> founding() {
+    static List<Format<? extends Rpc>> bootstrap() {
         return List.of(
-                Format.first("fa", AreYouEmpty.class, (out, empty) -> {}, in -> new AreYouEmpty()),
+                Format.first("fa", BootstrapProbe.class, (out, empty) -> {}, in -> new BootstrapProbe()),
                 Format.first(
                         "fe", Empty.class, (out, empty) -> out.uuid(empty.incarnation()), in -> new Empty(in.uuid())),
-                Format.first("fk", Knows.class, ElectionFormats::write, ElectionFormats::knows),
-                Format.first("ff", Found.class, ElectionFormats::write, ElectionFormats::found),
+                Format.first("fk", GroupExists.class, ElectionFormats::write, ElectionFormats::knows),
+                Format.first("ff", CreateGroup.class, ElectionFormats::write, ElectionFormats::found),
                 Format.first("fi", Invited.class, ElectionFormats::write, ElectionFormats::invited));
     }
 
@@ -117,14 +117,14 @@ final class ElectionFormats {
         out.number(message.round());
     }
 
-    private static void write(BinaryOutput out, Knows message) {
+    private static void write(BinaryOutput out, GroupExists message) {
         out.uuid(message.group());
         ModelFormat.write(out, message.members());
         ModelFormat.write(out, message.founded());
     }
 
-    private static Knows knows(BinaryInput in) {
-        return new Knows(in.uuid(), ModelFormat.members(in), ModelFormat.members(in));
+    private static GroupExists knows(BinaryInput in) {
+        return new GroupExists(in.uuid(), ModelFormat.members(in), ModelFormat.members(in));
     }
 
     private static void write(BinaryOutput out, Invited message) {
@@ -137,12 +137,12 @@ final class ElectionFormats {
         return new Invited(in.uuid(), ModelFormat.members(in), ModelFormat.peer(in));
     }
 
-    private static void write(BinaryOutput out, Found message) {
+    private static void write(BinaryOutput out, CreateGroup message) {
         out.uuid(message.group());
         ModelFormat.write(out, message.members());
     }
 
-    private static Found found(BinaryInput in) {
-        return new Found(in.uuid(), ModelFormat.members(in));
+    private static CreateGroup found(BinaryInput in) {
+        return new CreateGroup(in.uuid(), ModelFormat.members(in));
     }
 }

@@ -100,7 +100,7 @@ final class EntryFormat {
                 && entry.term() == before.term()
                 && entry.timeMillis() == before.timeMillis()
                 && next.session() == last.session()
-                && next.serial() == last.serial() + 1
+                && next.sequence() == last.sequence() + 1
                 && next.lowest() == last.lowest();
     }
 
@@ -111,7 +111,7 @@ final class EntryFormat {
         return new Entry(
                 new EntryId(before.index() + 1, before.term()),
                 before.timeMillis(),
-                new Payload.Proposed(last.session(), last.serial() + 1, last.lowest(), ModelFormat.encoded(in)));
+                new Payload.Proposed(last.session(), last.sequence() + 1, last.lowest(), ModelFormat.encoded(in)));
     }
 
     private static void write(BinaryOutput out, Entry entry) {
@@ -127,14 +127,14 @@ final class EntryFormat {
         if (payload instanceof Payload.Proposed proposed) {
             out.octet(PROPOSED);
             out.number(proposed.session());
-            out.number(proposed.serial());
+            out.number(proposed.sequence());
             out.number(proposed.lowest());
             ModelFormat.write(out, proposed.command());
         } else if (payload instanceof Payload.NoOp) {
             out.octet(NO_OP);
         } else if (payload instanceof Payload.OpenSession open) {
             out.octet(OPEN_SESSION);
-            out.uuid(open.life());
+            out.uuid(open.gatewayId());
             out.text(open.node());
         } else if (payload instanceof Payload.MembersSet set) {
             out.octet(ModelFormat.hasFeatureLevel(set.members()) ? MEMBERS_SET_WITH_LEVEL : MEMBERS_SET);

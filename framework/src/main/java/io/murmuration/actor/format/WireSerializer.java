@@ -20,7 +20,7 @@ public class WireSerializer extends SerializerWithStringManifest implements Byte
             "WireSerializer",
             Stream.of(
                     ElectionFormats.election(),
-                    ElectionFormats.founding(),
+                    ElectionFormats.bootstrap(),
                     NodeFormats.node(),
                     LogFormats.log(),
                     LogFormats.snapshot(),

@@ -2,9 +2,9 @@ package io.murmuration.actor.gateway;
 
 import io.murmuration.DeclinedException;
 import io.murmuration.GroupSettings;
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.Order;
+import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +21,7 @@ final class DeletionRequest {
     private static final long POLL_MILLIS = 50;
 
     private final GatewayHandle handle;
-    private final BiFunction<Order, Duration, CompletionStage<?>> adminRequests;
+    private final BiFunction<AdminRequest, Duration, CompletionStage<?>> adminRequests;
     private final Executor callers;
     private final long deadline;
     private final long activatedBy;
@@ -29,7 +29,7 @@ final class DeletionRequest {
 
     private DeletionRequest(
             GatewayHandle handle,
-            BiFunction<Order, Duration, CompletionStage<?>> adminRequests,
+            BiFunction<AdminRequest, Duration, CompletionStage<?>> adminRequests,
             Executor callers,
             Duration timeout,
             Duration activationTimeout) {
@@ -45,7 +45,7 @@ final class DeletionRequest {
     static CompletionStage<Void> submit(
             GatewayHandle handle,
             GroupSettings settings,
-            BiFunction<Order, Duration, CompletionStage<?>> adminRequests,
+            BiFunction<AdminRequest, Duration, CompletionStage<?>> adminRequests,
             Executor callers,
             Duration timeout) {
         Duration activationTimeout =
@@ -67,7 +67,7 @@ final class DeletionRequest {
         }
         if (handle.featureLevel().getAsInt() >= FeatureLevel.LINEAGE) {
             var unused = adminRequests
-                    .apply(new Order.DeleteGroup(), Duration.ofNanos(Math.max(1, deadline - now)))
+                    .apply(new AdminRequest.DeleteGroup(), Duration.ofNanos(Math.max(1, deadline - now)))
                     .whenComplete((never, failure) -> {
                         if (!handle.deletion().committed().isDone()) {
                             end(failure);

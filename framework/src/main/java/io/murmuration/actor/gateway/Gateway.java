@@ -147,7 +147,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
                         ChunkSize.ordinary(context.getSystem().settings().config()));
         this.completions = new CompletionDispatcher(CompletionDispatcher.threads(context.getSystem()));
         ClientSettings known = new ClientSettings(
-                group, node, settings.founders(), settings.electionTimeout(), settings.gatewayBytesMax());
+                group, node, settings.initialMembers(), settings.electionTimeout(), settings.gatewayBytesMax());
         ActorRef<GatewayMessage> self = context.getSelf();
         Crowd crowd = BusyGroups.of(context.getSystem()).member(() -> self.tell(new GatewayMessage.Flush()));
         this.client = new Client(known.among(crowd), new SecureRandom());
@@ -246,7 +246,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             effects = client.query(request, query.query(), now);
         } else {
             commands.put(request.number(), asked.outcome());
-            effects = client.order(request, ((GatewayMessage.Orders) asked).order(), now);
+            effects = client.order(request, ((GatewayMessage.AdminCall) asked).adminRequest(), now);
         }
         driver.perform(effects);
     }
@@ -346,7 +346,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             return this;
         }
         if (wire.body() instanceof ClientRpc.IsAt announced) {
-            routes.told(wire.from().node(), announced.address());
+            routes.learnAddress(wire.from().node(), announced.address());
             return this;
         }
         UUID id = driver.groupId();
@@ -409,7 +409,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         if (role.equals("waiting")) {
             return voters;
         }
-        return !settings.mayFound() && settings.founders().equals(List.of(node)) ? voters : settings.founders();
+        return !settings.mayBootstrap() && settings.initialMembers().equals(List.of(node))
+                ? voters
+                : settings.initialMembers();
     }
 
     private Behavior<GatewayMessage> onRequestSnapshot(GatewayMessage.RequestSnapshot request) {

@@ -59,7 +59,7 @@ final class GatewayVerifier implements VerifyDriver.Host {
         this.routes = routes;
         this.completions = completions;
         this.groupId = groupId;
-        this.members = settings.founders();
+        this.members = settings.initialMembers();
         this.driver = new VerifyDriver(settings.node(), settings.electionTimeout(), this);
     }
 

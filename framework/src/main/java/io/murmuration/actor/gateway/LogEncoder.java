@@ -2,7 +2,7 @@ package io.murmuration.actor.gateway;
 
 import io.murmuration.CommandEncoder;
 import io.murmuration.NotAppliedException;
-import io.murmuration.actor.cbor.SealedTypes;
+import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.KeyedCommand;

@@ -1,7 +1,7 @@
 package io.murmuration.actor.gateway;
 
 import io.murmuration.NotAppliedException;
-import io.murmuration.actor.cbor.SealedTypes;
+import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import org.slf4j.Logger;

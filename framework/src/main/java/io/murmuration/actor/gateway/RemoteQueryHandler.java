@@ -45,7 +45,7 @@ final class RemoteQueryHandler {
     private final Set<QueryKey> inFlight = ConcurrentHashMap.newKeySet();
 
     /** Identifies a query in flight, to drop duplicates: a client that knows only this node resends while it waits. */
-    private record QueryKey(UUID life, long id) {}
+    private record QueryKey(UUID gatewayId, long id) {}
 
     /** A query with its group and the client node that sent it. */
     private record Caller(UUID group, String node, ClientRpc.Query query) {}
@@ -68,8 +68,8 @@ final class RemoteQueryHandler {
     static void refuse(String node, OutboundRoutes routes, Wire wire, ClientRpc.Query query, String why) {
         Refusal refusal = Refusal.CLOSED;
         ClientRpc.QueryRefused refused =
-                new ClientRpc.QueryRefused(query.life(), query.id(), refusal, node + " reports: " + why);
-        routes.gateway(wire.from().node()).tell(new Wire(wire.group(), new Peer(node, query.life()), refused));
+                new ClientRpc.QueryRefused(query.gatewayId(), query.id(), refusal, node + " reports: " + why);
+        routes.gateway(wire.from().node()).tell(new Wire(wire.group(), new Peer(node, query.gatewayId()), refused));
     }
 
     /**
@@ -87,7 +87,7 @@ final class RemoteQueryHandler {
             ClientRpc.Query query,
             Executor decoder,
             BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
-        QueryKey key = new QueryKey(query.life(), query.id());
+        QueryKey key = new QueryKey(query.gatewayId(), query.id());
         Caller caller = new Caller(group, client, query);
         long now = System.nanoTime();
         if (inFlight.size() >= OPEN_MAX) {
@@ -112,7 +112,7 @@ final class RemoteQueryHandler {
             inFlight.remove(key);
             answer(caller, result, failure);
         });
-        long timeoutMillis = Math.min(Math.max(1, query.patienceMillis()), TIMEOUT_MAX_MILLIS);
+        long timeoutMillis = Math.min(Math.max(1, query.timeoutMillis()), TIMEOUT_MAX_MILLIS);
         GatewayMessage.Read read = new GatewayMessage.Read(
                 (state, index) -> new Indexed<>(index, captured(evaluator.answer(state, index, decoded))),
                 false,
@@ -153,7 +153,7 @@ final class RemoteQueryHandler {
         send(
                 caller,
                 new ClientRpc.QueryRefused(
-                        caller.query().life(), caller.query().id(), refusal, node + " reports: " + why));
+                        caller.query().gatewayId(), caller.query().id(), refusal, node + " reports: " + why));
     }
 
     /** A mutable reply is encoded at once, before the next fold can modify it. */
@@ -181,11 +181,13 @@ final class RemoteQueryHandler {
     }
 
     private void send(Caller caller, long index, Reply reply) {
-        send(caller, new ClientRpc.Answer(caller.query().life(), caller.query().id(), index, reply));
+        send(
+                caller,
+                new ClientRpc.Answer(caller.query().gatewayId(), caller.query().id(), index, reply));
     }
 
     private void send(Caller caller, ClientRpc message) {
         RemoteSender client = routes.gateway(caller.node());
-        client.tell(new Wire(caller.group(), new Peer(node, message.life()), message));
+        client.tell(new Wire(caller.group(), new Peer(node, message.gatewayId()), message));
     }
 }

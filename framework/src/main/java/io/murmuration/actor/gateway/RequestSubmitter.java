@@ -6,18 +6,18 @@ import io.murmuration.MurmurationException;
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.RequestInbox;
-import io.murmuration.actor.cbor.SealedTypes;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.metrics.RequestObserver;
+import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.KeyedCommand;
-import io.murmuration.core.model.Order;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.time.Duration;
@@ -131,10 +131,10 @@ public final class RequestSubmitter {
         return active ? sent : explained(sent, " An idempotency key also needs feature level 3" + WHEN_ACTIVE);
     }
 
-    CompletionStage<Void> intervene(Intervention order, Duration timeout) {
+    CompletionStage<Void> intervene(Intervention intervention, Duration timeout) {
         long now = System.nanoTime();
         GatewayMessage.Ask ask =
-                new GatewayMessage.Ask(order.encoded(), now, now + nanos(timeout), new PendingResult());
+                new GatewayMessage.Ask(intervention.encoded(), now, now + nanos(timeout), new PendingResult());
         return explained(
                 tell(ask),
                 " Retrying or discarding needs feature level 5, which is active once all members run 0.3.0 or later and"
@@ -224,13 +224,15 @@ public final class RequestSubmitter {
         return encoded;
     }
 
-    CompletionStage<MembersView> order(Order order, Duration timeout) {
-        return call(timeout, call -> new GatewayMessage.Orders(order, call.askedAt(), call.deadline(), call.outcome()));
+    CompletionStage<MembersView> order(AdminRequest adminRequest, Duration timeout) {
+        return call(
+                timeout,
+                call -> new GatewayMessage.AdminCall(adminRequest, call.askedAt(), call.deadline(), call.outcome()));
     }
 
     CompletionStage<MembersView> transferLeadership(String node, Duration timeout) {
         require(node != null && !node.isBlank(), "A leadership transfer needs the name of the target node.");
-        return order(new Order.HandOver(node), timeout);
+        return order(new AdminRequest.TransferLeadership(node), timeout);
     }
 
     /** Submits a request that needs no encoding: a read or an admin request. */

@@ -8,7 +8,7 @@ import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Failure;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Remedy;
+import io.murmuration.core.model.text.Remedy;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -53,9 +53,9 @@ public final class GroupActor implements ReplicaLifecycle.Host {
         GroupSettings given = context.settings();
         this.settings = new ReplicaLifecycle.Settings(
                 given.node(),
-                given.founders(),
-                given.mayFound(),
-                given.foundsOnce(),
+                given.initialMembers(),
+                given.mayBootstrap(),
+                given.bootstrapsOnce(),
                 new GroupDriver.Settings(
                         context.group().name(),
                         given.electionTimeout().toNanos(),

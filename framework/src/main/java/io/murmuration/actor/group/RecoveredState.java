@@ -1,8 +1,8 @@
 package io.murmuration.actor.group;
 
 import io.murmuration.actor.SnapshotsMessage;
-import io.murmuration.actor.codec.InitialStates;
 import io.murmuration.actor.replica.ReplicaContext;
+import io.murmuration.codec.InitialStates;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
@@ -14,7 +14,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.StartingPoint;
-import io.murmuration.core.model.SuccessorSnapshot;
+import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.machine.StateMachine;
 import java.util.Objects;
 import java.util.function.BiFunction;

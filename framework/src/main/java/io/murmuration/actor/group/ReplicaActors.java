@@ -26,7 +26,7 @@ import io.murmuration.actor.replica.SnapshotCoder;
 import io.murmuration.actor.replica.SnapshotsActor;
 import io.murmuration.actor.replica.StoreActor;
 import io.murmuration.core.apply.Machine;
-import io.murmuration.core.founding.Founding;
+import io.murmuration.core.bootstrap.Bootstrap;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
@@ -71,9 +71,14 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
     }
 
     @Override
-    public Founding founding(ReplicaLifecycle.Settings settings, boolean mayFound, @Nullable UUID incarnation) {
-        return new Founding(
-                settings.node(), settings.founders(), mayFound, incarnation, UUID.randomUUID(), UUID.randomUUID());
+    public Bootstrap bootstrap(ReplicaLifecycle.Settings settings, boolean mayBootstrap, @Nullable UUID incarnation) {
+        return new Bootstrap(
+                settings.node(),
+                settings.initialMembers(),
+                mayBootstrap,
+                incarnation,
+                UUID.randomUUID(),
+                UUID.randomUUID());
     }
 
     @Override

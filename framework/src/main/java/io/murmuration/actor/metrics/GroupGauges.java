@@ -2,7 +2,7 @@ package io.murmuration.actor.metrics;
 
 import io.murmuration.Finding;
 import io.murmuration.actor.StatusReplies;
-import io.murmuration.core.apply.ManagedView;
+import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;

@@ -1,6 +1,6 @@
 package io.murmuration.actor.metrics;
 
-import io.murmuration.core.apply.LeaderCounts;
+import io.murmuration.core.apply.leader.LeaderCounts;
 import io.murmuration.core.election.Effect.Became;
 import io.murmuration.core.election.Effect.LeaderIs;
 import io.murmuration.core.election.Role;

@@ -133,16 +133,16 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
         return perform(List.of());
     }
 
-    private Behavior<Message> perform(List<Liveness.Order> orders) {
-        for (Liveness.Order order : orders) {
-            if (order instanceof Liveness.Connect connect) {
+    private Behavior<Message> perform(List<Liveness.Action> actions) {
+        for (Liveness.Action action : actions) {
+            if (action instanceof Liveness.Connect connect) {
                 connect(connect);
-            } else if (order instanceof Liveness.Close close) {
+            } else if (action instanceof Liveness.Close close) {
                 org.apache.pekko.actor.ActorRef connection = connections.remove(close.attempt());
                 if (connection != null) {
                     connection.tell(LivenessConnection.END, org.apache.pekko.actor.ActorRef.noSender());
                 }
-            } else if (order instanceof Liveness.Gone gone) {
+            } else if (action instanceof Liveness.Gone gone) {
                 ActorRef<? super ElectionMessage.Gone> who = subscribers.get(gone.group());
                 if (who != null) {
                     who.tell(new ElectionMessage.Gone(gone.node()));

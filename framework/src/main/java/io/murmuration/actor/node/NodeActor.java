@@ -150,7 +150,7 @@ final class NodeActor {
         this.heartbeats = context.spawn(
                 HeartbeatsActor.create(node, addresses::heartbeats, timeout), ActorNames.HEARTBEATS, loops);
         links.leadsTo(ActorNames.HEARTBEATS, heartbeats);
-        context.spawn(LinkActor.create(links, node, addresses::links, addresses::told), LinkActor.NAME, loops);
+        context.spawn(LinkActor.create(links, node, addresses::links, addresses::learnAddress), LinkActor.NAME, loops);
         this.liveness = context.spawn(
                 LivenessActor.create(listensOnTcp() ? addresses::whereIs : name -> Optional.empty(), timeout),
                 LivenessActor.NAME,

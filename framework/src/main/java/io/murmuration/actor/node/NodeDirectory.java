@@ -42,7 +42,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 public final class NodeDirectory {
     /** The maximum number of announced addresses that are kept. */
-    static final int TOLD_MAX = 1_024;
+    static final int LEARNED_ADDRESSES_MAX = 1_024;
 
     private final ActorSystem<?> system;
     private final Links links;
@@ -54,8 +54,8 @@ public final class NodeDirectory {
     private final Senders heartbeatSenders = new Senders(ActorNames.HEARTBEATS);
     private final Senders tombstones = new Senders(TombstoneActor.NAME);
     private final ConcurrentMap<String, Location> seen = new ConcurrentHashMap<>();
-    /** The addresses that nodes announced, the most recent last; at most {@link #TOLD_MAX}. */
-    private final Map<String, String> told = Collections.synchronizedMap(new LinkedHashMap<>());
+    /** The addresses that nodes announced, the most recent last; at most {@link #LEARNED_ADDRESSES_MAX}. */
+    private final Map<String, String> learnedAddresses = Collections.synchronizedMap(new LinkedHashMap<>());
 
     NodeDirectory(ActorSystem<?> system, Links links) {
         this.system = system;
@@ -97,7 +97,7 @@ public final class NodeDirectory {
                 new Location(address.getHost().get() + ":" + address.getPort().get(), reachable);
         Location before = seen.put(node, location);
         if (before != null && reachable && !before.address().equals(location.address())) {
-            told.remove(node); // The announcement predates the move.
+            learnedAddresses.remove(node); // The announcement predates the move.
         }
     }
 
@@ -107,20 +107,20 @@ public final class NodeDirectory {
     }
 
     private void discovered(String node, String address) {
-        told(node, address);
-        if (HostPort.isValid(address) && seen.size() < TOLD_MAX) {
+        learnAddress(node, address);
+        if (HostPort.isValid(address) && seen.size() < LEARNED_ADDRESSES_MAX) {
             seen.putIfAbsent(node, new Location(address, false));
         }
     }
 
     /** Records the address that a node announced. */
-    void told(String node, String address) {
+    void learnAddress(String node, String address) {
         if (HostPort.isValid(address)) {
-            synchronized (told) {
-                told.remove(node);
-                told.put(node, address);
-                if (told.size() > TOLD_MAX) {
-                    told.remove(told.keySet().iterator().next());
+            synchronized (learnedAddresses) {
+                learnedAddresses.remove(node);
+                learnedAddresses.put(node, address);
+                if (learnedAddresses.size() > LEARNED_ADDRESSES_MAX) {
+                    learnedAddresses.remove(learnedAddresses.keySet().iterator().next());
                 }
             }
         }
@@ -144,7 +144,7 @@ public final class NodeDirectory {
             return Optional.of(location.address());
         }
         discovery.request();
-        String own = told.get(node);
+        String own = learnedAddresses.get(node);
         return Optional.ofNullable(own == null && location != null ? location.address() : own);
     }
 
@@ -250,7 +250,7 @@ public final class NodeDirectory {
             RemoteSender sender = actor(node, "");
             return wire -> {
                 sender.tell(wire);
-                if (wire.body() instanceof FoundingRpc.Found found) {
+                if (wire.body() instanceof FoundingRpc.CreateGroup found) {
                     // Only the node that bootstraps has had to reach every initial member.
                     guide(node, found.members());
                 }
@@ -277,8 +277,8 @@ public final class NodeDirectory {
         }
 
         @Override
-        public void told(String node, String address) {
-            NodeDirectory.this.told(node, address);
+        public void learnAddress(String node, String address) {
+            NodeDirectory.this.learnAddress(node, address);
         }
 
         private RemoteSender actor(String node, String child) {

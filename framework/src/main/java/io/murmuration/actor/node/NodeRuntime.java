@@ -8,8 +8,6 @@ import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
 import io.murmuration.RemoteClient;
 import io.murmuration.Replica;
-import io.murmuration.actor.cbor.SealedTypes;
-import io.murmuration.actor.codec.GroupCodec;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.actor.driver.StartMode;
@@ -30,6 +28,8 @@ import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.replica.NodeMemoryBudget;
 import io.murmuration.actor.replica.SnapshotsActor;
 import io.murmuration.actor.transport.OutboundRoutes;
+import io.murmuration.codec.GroupCodec;
+import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.persistence.pekko.PekkoAssumption;
@@ -133,7 +133,7 @@ public final class NodeRuntime {
             Map<String, Replica<?>> running) {
         GroupSettings settings = GroupSettings.from(system.settings().config());
         Codec codec = checked(group);
-        boolean first = settings.foundsOnce() && startedOnce.add(group.name());
+        boolean first = settings.bootstrapsOnce() && startedOnce.add(group.name());
         StartMode mode = new StartMode(create, first, false, contacts == null ? null : guarded(group.name(), contacts));
         return start(group, settings, codec, mode, running);
     }
@@ -154,7 +154,7 @@ public final class NodeRuntime {
             Supplier<Collection<String>> contacts,
             Map<String, Replica<?>> running) {
         GroupSettings settings = placedSettings(initialMembers);
-        if (!settings.founders().contains(settings.node())) {
+        if (!settings.initialMembers().contains(settings.node())) {
             throw new IllegalArgumentException("This node, " + settings.node() + ", is not among the initial members "
                     + initialMembers + " of group " + group.name() + ". Call join instead, and add the node.");
         }
@@ -380,7 +380,7 @@ public final class NodeRuntime {
     private static Supplier<Collection<String>> contactsOf(
             GroupSettings settings, Supplier<Collection<String>> contacts) {
         return () -> {
-            Set<String> nodes = new LinkedHashSet<>(settings.founders());
+            Set<String> nodes = new LinkedHashSet<>(settings.initialMembers());
             nodes.addAll(contacts.get());
             return nodes;
         };

@@ -21,7 +21,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
-import io.murmuration.core.model.Remedy;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,7 +52,7 @@ public final class Explainer {
         explainer.collectFindings();
         explainer.findings.sort(Comparator.comparing(Finding::kind));
         List<Finding> named = explainer.findings.stream()
-                .map(each -> new Finding(each.kind(), each.about(), Remedy.named(each.sentence(), replies.group())))
+                .map(each -> new Finding(each.kind(), each.node(), Remedy.named(each.message(), replies.group())))
                 .toList();
         return new Explanation(replies.group(), replies.node(), explainer.summary(), named);
     }
@@ -92,8 +92,8 @@ public final class Explainer {
         machine();
         managed();
         SnapshotsView snapshots = replies.snapshots();
-        if (snapshots != null && snapshots.coming() != null) {
-            incomingSnapshot(snapshots.coming());
+        if (snapshots != null && snapshots.incoming() != null) {
+            incomingSnapshot(snapshots.incoming());
         }
         if (snapshots != null && snapshots.failure() != null) {
             snapshotFailed(snapshots.failure());
@@ -245,24 +245,24 @@ public final class Explainer {
     }
 
     /** Reports a snapshot that this node is downloading or installing. */
-    private void incomingSnapshot(SnapshotsView.Coming coming) {
-        if (coming.lasts() < replies.timeoutNanos()) {
+    private void incomingSnapshot(SnapshotsView.IncomingSnapshot incoming) {
+        if (incoming.lasts() < replies.timeoutNanos()) {
             return;
         }
-        long index = coming.held().id().index();
-        String holder = coming.held().id().holder().node();
-        if (coming.whole()) {
+        long index = incoming.held().id().index();
+        String holder = incoming.held().id().holder().node();
+        if (incoming.whole()) {
             own(
                     Kind.NOT_APPLIED,
                     String.format(
                             Locale.ROOT,
                             "This node has received all %,d bytes of the snapshot at index %,d and is installing it."
                                     + " Wait; if it takes too long, check the disk.",
-                            coming.received(),
+                            incoming.received(),
                             index));
             return;
         }
-        boolean stalled = coming.stillness() >= STILL_TIMEOUTS * replies.timeoutNanos();
+        boolean stalled = incoming.stillness() >= STILL_TIMEOUTS * replies.timeoutNanos();
         own(
                 Kind.NOT_APPLIED,
                 String.format(
@@ -270,9 +270,9 @@ public final class Explainer {
                         "This node is downloading the snapshot at index %,d from %s and has %s%s",
                         index,
                         holder,
-                        partOf(coming.received(), coming.held().size()),
+                        partOf(incoming.received(), incoming.held().size()),
                         stalled
-                                ? ", but has received nothing for " + seconds(coming.stillness()) + ". Check"
+                                ? ", but has received nothing for " + seconds(incoming.stillness()) + ". Check"
                                         + " that " + holder
                                         + " is running and reachable. If it stays unavailable, this node downloads"
                                         + " another snapshot."
@@ -347,7 +347,8 @@ public final class Explainer {
         boolean intactQuorum = Quorum.reached(
                 log.members(),
                 peer -> leading.followers().stream()
-                        .noneMatch(each -> each.peer().equals(peer) && each.feeding() == FollowerView.Feeding.DAMAGED));
+                        .noneMatch(each -> each.peer().equals(peer)
+                                && each.replicationState() == FollowerView.ReplicationState.DAMAGED));
         for (FollowerExplainer one : explainers) {
             String sentence = one.sentence(intactQuorum);
             String node = one.follower().peer().node();
@@ -361,8 +362,8 @@ public final class Explainer {
         if (leading.change() != null) {
             group(Kind.MEMBERS_CHANGING, leading.change());
         }
-        if (leading.handOver() != null) {
-            group(Kind.HANDING_OVER, "A leadership transfer is in progress: " + leading.handOver());
+        if (leading.transfer() != null) {
+            group(Kind.HANDING_OVER, "A leadership transfer is in progress: " + leading.transfer());
         }
         room(log, leading);
     }

@@ -2,9 +2,9 @@ package io.murmuration.actor.status;
 
 import io.murmuration.core.election.Heard;
 import io.murmuration.core.log.FollowerView;
-import io.murmuration.core.log.FollowerView.Feeding;
+import io.murmuration.core.log.FollowerView.ReplicationState;
 import io.murmuration.core.log.LogView;
-import io.murmuration.core.model.Remedy;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.snapshot.SnapshotsView.Served;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ record FollowerExplainer(
     String reason() {
         String name = follower.peer().node();
         long end = log.last().index();
-        if (follower.feeding() == Feeding.DAMAGED) {
+        if (follower.replicationState() == ReplicationState.DAMAGED) {
             return name + " has lost entries that it had acknowledged, so the leader neither replicates to it nor"
                     + " counts it toward a quorum in this term";
         }
@@ -65,7 +65,7 @@ record FollowerExplainer(
     }
 
     private @Nullable String lagging(String name, long end) {
-        return switch (follower.feeding()) {
+        return switch (follower.replicationState()) {
             case LACKS -> name + " needs entries that this node no longer has, and there is no snapshot to offer";
             case OFFERED ->
                 String.format(
@@ -133,7 +133,7 @@ record FollowerExplainer(
     }
 
     private String remedy(boolean intactQuorum) {
-        if (follower.feeding() == Feeding.DAMAGED) {
+        if (follower.replicationState() == ReplicationState.DAMAGED) {
             String node = follower.peer().node();
             return intactQuorum
                     ? ". To replace that replica, " + Remedy.forceErase(node) + "." + Remedy.thenReplace(node)
@@ -147,7 +147,7 @@ record FollowerExplainer(
         if (follower.silence() >= LOG_SILENT_TIMEOUTS * timeout || (heard != null && !heard.well())) {
             return ". Check its disk, and run explain on it.";
         }
-        return switch (follower.feeding()) {
+        return switch (follower.replicationState()) {
             case LACKS ->
                 ". It cannot catch up until this node has a snapshot; run \"murmuration snapshot\" or"
                         + " call requestSnapshot() on this node.";

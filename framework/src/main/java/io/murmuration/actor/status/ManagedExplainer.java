@@ -4,11 +4,11 @@ import static io.murmuration.actor.status.FollowerExplainer.seconds;
 
 import io.murmuration.Finding;
 import io.murmuration.Finding.Kind;
-import io.murmuration.core.apply.ManagedView;
+import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
-import io.murmuration.core.model.Printable;
+import io.murmuration.core.model.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  */
 record ManagedExplainer(ManagedView view, LogView log, String leader, long term, long timeoutNanos) {
     /** How many T a leader gets to activate a feature level, and to catch up with timers and effects. */
-    static final long PATIENCE_TIMEOUTS = 10;
+    static final long GRACE_TIMEOUTS = 10;
 
     private static final int TEXT_CHARS_MAX = 500;
 
@@ -86,7 +86,7 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
     }
 
     private boolean isLong(long millis) {
-        return TimeUnit.MILLISECONDS.toNanos(millis) >= PATIENCE_TIMEOUTS * timeoutNanos;
+        return TimeUnit.MILLISECONDS.toNanos(millis) >= GRACE_TIMEOUTS * timeoutNanos;
     }
 
     private List<String> waitingForLevel() {

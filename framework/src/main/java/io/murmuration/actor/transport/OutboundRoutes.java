@@ -161,7 +161,7 @@ public interface OutboundRoutes {
      * @param node the node's name
      * @param address its {@code host:port}
      */
-    default void told(String node, String address) {
+    default void learnAddress(String node, String address) {
         // Fixed routes do not change.
     }
 

@@ -12,15 +12,15 @@ import java.util.Set;
  */
 final class ProbeSchedule {
     /** The ticks without an answer after which the connections to a node that has answered before are hung. */
-    static final int PATIENCE_TICKS = 5;
+    static final int TIMEOUT_TICKS = 5;
 
     /** The patience doubles with each reset up to this limit, so that a slow network or node gets enough time. */
-    static final int PATIENCE_TICKS_MAX = 60;
+    static final int TIMEOUT_TICKS_MAX = 60;
 
     /** Holds only the nodes that are in use. */
     private final Map<String, Silence> silences = new HashMap<>();
 
-    private record Silence(int ticks, int patience) {}
+    private record Silence(int ticks, int timeout) {}
 
     /**
      * Advances the time.
@@ -33,11 +33,11 @@ final class ProbeSchedule {
         List<String> hung = new ArrayList<>();
         for (String node : probed) {
             // A first connection gets more time, for its handshakes.
-            Silence silence = silences.getOrDefault(node, new Silence(0, 2 * PATIENCE_TICKS));
-            if (silence.ticks() < silence.patience()) {
-                silences.put(node, new Silence(silence.ticks() + 1, silence.patience()));
+            Silence silence = silences.getOrDefault(node, new Silence(0, 2 * TIMEOUT_TICKS));
+            if (silence.ticks() < silence.timeout()) {
+                silences.put(node, new Silence(silence.ticks() + 1, silence.timeout()));
             } else {
-                silences.put(node, new Silence(1, Math.min(2 * silence.patience(), PATIENCE_TICKS_MAX)));
+                silences.put(node, new Silence(1, Math.min(2 * silence.timeout(), TIMEOUT_TICKS_MAX)));
                 hung.add(node);
             }
         }
@@ -46,6 +46,6 @@ final class ProbeSchedule {
 
     /** Records the answer to any probe. A late one counts too, since it shows that the connection makes progress. */
     void answered(String node) {
-        silences.replace(node, new Silence(0, PATIENCE_TICKS));
+        silences.replace(node, new Silence(0, TIMEOUT_TICKS));
     }
 }

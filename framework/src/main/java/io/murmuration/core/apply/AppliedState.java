@@ -2,6 +2,7 @@ package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.OutcomeChain.Kind;
 import io.murmuration.core.apply.ReplyEncoder.CommandResult;
+import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the type of the state
  */
-final class AppliedState<S> {
+public final class AppliedState<S> {
     /** How long a timer waits for the backlog below feature level 5. Replay depends on it: never change it. */
     static final long POSTPONE_MILLIS = 5_000;
 
@@ -71,7 +72,7 @@ final class AppliedState<S> {
             List<ManagedTables.Prepared> actions) {}
 
     /** The initial state, at index 0. */
-    AppliedState(Blueprint<S> blueprint, Members base, S initial) {
+    public AppliedState(Blueprint<S> blueprint, Members base, S initial) {
         this.group = blueprint.group();
         this.groupId = blueprint.id();
         this.machine = blueprint.machine();
@@ -90,7 +91,7 @@ final class AppliedState<S> {
     }
 
     /** Replaces the state with a snapshot's. */
-    void restore(Image<?> image) {
+    public void restore(Image<?> image) {
         MachineVersions.requireImplemented(
                 group, image.last().index(), machine.options(), image.managed().version());
         state = stateOf(image);
@@ -111,28 +112,28 @@ final class AppliedState<S> {
 
     /** Replaces only the application's state, with an equal one. */
     @SuppressWarnings("unchecked") // it was decoded from a state of this group
-    void replaceState(Object equal) {
+    public void replaceState(Object equal) {
         state = (S) equal;
     }
 
-    Image<S> image() {
+    public Image<S> image() {
         return new Image<>(
                 applied, members, time, chain.shape(), chain.value(), sessions.table(), state, managed.copy());
     }
 
-    S state() {
+    public S state() {
         return state;
     }
 
-    EntryId applied() {
+    public EntryId applied() {
         return applied;
     }
 
-    LogTime time() {
+    public LogTime time() {
         return time;
     }
 
-    Members members() {
+    public Members members() {
         return members;
     }
 
@@ -156,47 +157,47 @@ final class AppliedState<S> {
         return history;
     }
 
-    ManagedTables managed() {
+    public ManagedTables managed() {
         return managed;
     }
 
     /** How many ticks this instance has applied. */
-    long ticks() {
+    public long ticks() {
         return ticks;
     }
 
     /** How many {@link Payload.Resume} entries this instance has applied. */
-    long resumes() {
+    public long resumes() {
         return resumes;
     }
 
     /** How many of them have changed nothing. */
-    long unusedResumes() {
+    public long unusedResumes() {
         return unusedResumes;
     }
 
     /** Whether the group has {@link FeatureLevel#PENDING_WORK}. */
-    boolean holdsTimers() {
+    public boolean holdsTimers() {
         return members.featureLevel() >= FeatureLevel.PENDING_WORK;
     }
 
     /** How many timers this instance has fired. */
-    long fired() {
+    public long fired() {
         return fired;
     }
 
     /** How many commands this instance has rejected because their fold threw on the leader. */
-    long exceptions() {
+    public long exceptions() {
         return exceptions;
     }
 
     /** Makes {@link #fold} throw {@link BacklogFull} or {@link TimerMustWait} at the limit. Only a dry run may. */
-    void enforceBacklog() {
+    public void enforceBacklog() {
         enforcesBacklog = true;
     }
 
     /** Makes {@link #fold} throw {@link RelayTooLarge} for a caller's command. Only a dry run may do that. */
-    void limitRelayed(int bytesMax) {
+    public void limitRelayed(int bytesMax) {
         relayedBytesMax = bytesMax;
     }
 
@@ -206,7 +207,7 @@ final class AppliedState<S> {
      * @param answers collects the replies, or null if another node sends them
      * @throws FoldFailed if the entry cannot be applied
      */
-    void fold(Entry entry, @Nullable ReplyBatcher answers) {
+    public void fold(Entry entry, @Nullable ReplyBatcher answers) {
         LogTime now = time.at(entry.timeMillis());
         // A standalone Machine has no feature level, and no log of an earlier release.
         sessions.forgetBySize(!holdsTimers() && !standalone);
@@ -245,7 +246,7 @@ final class AppliedState<S> {
     }
 
     private void open(EntryId id, LogTime now, Payload.OpenSession asked, @Nullable ReplyBatcher answers) {
-        Sessions.Gateway gateway = new Sessions.Gateway(asked.life(), asked.node());
+        Sessions.Gateway gateway = new Sessions.Gateway(asked.gatewayId(), asked.node());
         boolean salted = members.featureLevel() >= FeatureLevel.SHARD_HISTORIES;
         long session = sessions.open(salted ? gateway.sessionAt(id.index()) : id.index(), gateway);
         chain.add(id, now, Kind.OPENED, session);
@@ -261,16 +262,16 @@ final class AppliedState<S> {
             Reply.@Nullable Aborted aborted,
             @Nullable ReplyBatcher answers) {
         Outcome outcome = sessions.answered(proposed);
-        Intervention order = outcome == null ? Intervention.of(proposed.command()) : null;
-        if (order != null) {
-            outcome = new Outcome(proposed.serial(), id.index(), Interventions.apply(order, managed));
+        Intervention intervention = outcome == null ? Intervention.of(proposed.command()) : null;
+        if (intervention != null) {
+            outcome = new Outcome(proposed.sequence(), id.index(), Interventions.apply(intervention, managed));
             chain.add(id, now, Kind.carriedOut(outcome.reply()), 0);
             sessions.remember(proposed.session(), outcome);
         } else if (outcome == null) {
             KeyedCommand keyed = KeyedCommand.of(proposed.command());
             outcome = keyed == null
-                    ? new Outcome(proposed.serial(), id.index(), run(id, now, proposed.command(), aborted, answers))
-                    : runOnce(id, now, proposed.serial(), keyed, aborted, answers);
+                    ? new Outcome(proposed.sequence(), id.index(), run(id, now, proposed.command(), aborted, answers))
+                    : runOnce(id, now, proposed.sequence(), keyed, aborted, answers);
             sessions.remember(proposed.session(), outcome);
         } else {
             chain.add(id, now, Kind.answered(outcome.reply()), 0);
@@ -286,7 +287,7 @@ final class AppliedState<S> {
     private Outcome runOnce(
             EntryId id,
             LogTime now,
-            long serial,
+            long sequence,
             KeyedCommand keyed,
             Reply.@Nullable Aborted aborted,
             @Nullable ReplyBatcher answers) {
@@ -298,15 +299,15 @@ final class AppliedState<S> {
                 managed.keys.add(new ManagedState.Key(
                         keyed.key(), keyed.fingerprint(), id.index(), now.elapsedMillis(), reply, contents(keyed)));
             }
-            return new Outcome(serial, id.index(), reply);
+            return new Outcome(sequence, id.index(), reply);
         }
         boolean retry = used.fingerprint() == keyed.fingerprint()
                 || (used.contents() != 0 && used.contents() == contents(keyed));
         // Replicas can disagree about the contents, and neither answer changes the state.
         chain.add(id, now, retry || holdsTimers() ? Kind.REMEMBERED : Kind.ABORTED, 0);
         return retry
-                ? new Outcome(serial, used.index(), used.reply())
-                : new Outcome(serial, id.index(), ReplyLimits.keyReused(used.index(), members.featureLevel()));
+                ? new Outcome(sequence, used.index(), used.reply())
+                : new Outcome(sequence, id.index(), ReplyLimits.keyReused(used.index(), members.featureLevel()));
     }
 
     /** A dry run answers no caller, so it saves the time. */
@@ -327,7 +328,7 @@ final class AppliedState<S> {
     }
 
     /** The timer that an entry fires at this time, or null. */
-    ManagedState.@Nullable Timer timerOf(Payload payload, LogTime now) {
+    public ManagedState.@Nullable Timer timerOf(Payload payload, LogTime now) {
         if (payload instanceof Payload.Resume resume) {
             return managed.timers.firstIn(resume.queue());
         }

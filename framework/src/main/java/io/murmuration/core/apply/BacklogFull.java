@@ -1,7 +1,7 @@
 package io.murmuration.core.apply;
 
 /** Ends the dry run of a command that would emit an effect while the backlog is full. */
-final class BacklogFull extends RuntimeException {
+public final class BacklogFull extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     BacklogFull(String why) {

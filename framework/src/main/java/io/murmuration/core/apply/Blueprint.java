@@ -60,7 +60,7 @@ public record Blueprint<S>(
     }
 
     /** The blueprint of the copy on which the leader does dry runs. It has no observers and no watchers. */
-    Blueprint<S> forDryRuns() {
+    public Blueprint<S> forDryRuns() {
         return new Blueprint<>(group, self, machine.unobserved(), codec, settings.withWatchBytes(0), shape, id);
     }
 

@@ -98,7 +98,7 @@ public final class FoldFailed extends RuntimeException {
         return foldThrew;
     }
 
-    static String describe(Throwable cause) {
+    public static String describe(Throwable cause) {
         String text = cause instanceof Codec.CodecException ? String.valueOf(cause.getMessage()) : cause.toString();
         return text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
     }

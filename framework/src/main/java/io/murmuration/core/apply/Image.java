@@ -107,7 +107,7 @@ public record Image<S>(
     /** Replies are sent in the tagged encoding at any level, but stored in it only once it is active. */
     private static Snapshot.Session atBaseLevel(Snapshot.Session session, Codec codec) {
         List<ClientRpc.Outcome> outcomes = session.outcomes().stream()
-                .map(each -> new ClientRpc.Outcome(each.serial(), each.index(), atBaseLevel(each.reply(), codec)))
+                .map(each -> new ClientRpc.Outcome(each.sequence(), each.index(), atBaseLevel(each.reply(), codec)))
                 .toList();
         return new Snapshot.Session(
                 session.session(), session.life(), session.node(), session.lowest(), session.usedMillis(), outcomes);

@@ -1,5 +1,6 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.ManagedState;
@@ -10,13 +11,13 @@ import java.util.Objects;
 final class Interventions {
     private Interventions() {}
 
-    static Reply apply(Intervention order, ManagedTables tables) {
-        return switch (order.kind()) {
-            case RETRY_TIMER -> timer(order.target(), false, tables.timers);
-            case DISCARD_TIMER -> timer(order.target(), true, tables.timers);
+    static Reply apply(Intervention intervention, ManagedTables tables) {
+        return switch (intervention.kind()) {
+            case RETRY_TIMER -> timer(intervention.target(), false, tables.timers);
+            case DISCARD_TIMER -> timer(intervention.target(), true, tables.timers);
             case RETRY_TIMERS -> retryAll(tables.timers);
-            case RETRY_EFFECT -> effect(order.target(), false, tables);
-            case DISCARD_EFFECT -> effect(order.target(), true, tables);
+            case RETRY_EFFECT -> effect(intervention.target(), false, tables);
+            case DISCARD_EFFECT -> effect(intervention.target(), true, tables);
         };
     }
 

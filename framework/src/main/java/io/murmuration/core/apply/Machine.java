@@ -356,7 +356,7 @@ public final class Machine<S> {
     }
 
     /** Pauses folding while the state is copied for dry runs, or resumes it. */
-    List<Effect> pauseForCopy(boolean pause) {
+    public List<Effect> pauseForCopy(boolean pause) {
         copying = pause;
         return resume(new ArrayList<>(0));
     }
@@ -482,11 +482,11 @@ public final class Machine<S> {
         return appliedState.managed().copy();
     }
 
-    AppliedState<S> appliedState() {
+    public AppliedState<S> appliedState() {
         return appliedState;
     }
 
-    Blueprint<S> blueprint() {
+    public Blueprint<S> blueprint() {
         return blueprint;
     }
 

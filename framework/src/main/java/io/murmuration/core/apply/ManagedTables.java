@@ -1,5 +1,8 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.tables.EffectBacklog;
+import io.murmuration.core.apply.tables.IdempotencyKeys;
+import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
@@ -17,18 +20,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The mutable form of {@link ManagedState}, and the actions of folds on it. Not thread-safe. */
-final class ManagedTables {
+public final class ManagedTables {
     /** How much longer the manifest of a logged command can be than that of an equal effect. */
     private static final int MANIFEST_SUFFIX_BYTES = 8;
 
-    final Timers timers;
-    final EffectBacklog effects;
-    final IdempotencyKeys keys;
-    int version;
+    public final Timers timers;
+    public final EffectBacklog effects;
+    public final IdempotencyKeys keys;
+    public int version;
 
     /** On the leader, receives the name of each effect key whose parked timers may be able to fire. */
     @Nullable
-    Consumer<String> mayResume;
+    public Consumer<String> mayResume;
 
     /**
      * An action with its value encoded, so that performing it cannot fail.

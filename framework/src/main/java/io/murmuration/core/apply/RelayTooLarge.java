@@ -1,7 +1,7 @@
 package io.murmuration.core.apply;
 
 /** Ends the dry run of a caller's command that would send a command that no group accepts. */
-final class RelayTooLarge extends RuntimeException {
+public final class RelayTooLarge extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     RelayTooLarge(String why) {

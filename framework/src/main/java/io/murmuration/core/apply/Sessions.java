@@ -1,5 +1,6 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.tables.ReplyCache;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -63,7 +64,7 @@ public final class Sessions {
 
     private @Nullable Session eldest;
 
-    private final Map<UUID, Long> byLife = new HashMap<>();
+    private final Map<UUID, Long> byGatewayId = new HashMap<>();
     /**
      * The Gateways of the most recently dropped sessions, to which refusals are sent. It has the same limit as open
      * sessions. It is part of the table, so that a leader restored from a snapshot refuses like any other.
@@ -103,7 +104,7 @@ public final class Sessions {
             }
             outcomes += session.outcomes.count();
             open.put(each.session(), session);
-            byLife.put(each.life(), each.session());
+            byGatewayId.put(each.life(), each.session());
         }
         table.gone().forEach(each -> gone.put(each.session(), new Gateway(each.life(), each.node())));
     }
@@ -205,14 +206,14 @@ public final class Sessions {
      * @return the session's number
      */
     long open(long number, Gateway gateway) {
-        Long known = byLife.get(gateway.life());
+        Long known = byGatewayId.get(gateway.life());
         if (known != null) {
             use(known);
             return known;
         }
         newest = new Session(number, gateway, nowMillis);
         open.put(number, newest);
-        byLife.put(gateway.life(), number);
+        byGatewayId.put(gateway.life(), number);
         shrink();
         return number;
     }
@@ -227,16 +228,16 @@ public final class Sessions {
     Outcome answered(Proposed proposed) {
         Session session = use(proposed.session());
         if (session == null) {
-            return new Outcome(proposed.serial(), 0, new Reply.SessionUnknown());
+            return new Outcome(proposed.sequence(), 0, new Reply.SessionUnknown());
         }
         // Evict replies outside the window even without the Gateway's acknowledgement, so that the bound does not
         // depend on the client.
-        long lowest = Math.max(proposed.lowest(), Math.max(proposed.serial(), 0) - WINDOW);
+        long lowest = Math.max(proposed.lowest(), Math.max(proposed.sequence(), 0) - WINDOW);
         forgetBelow(session, lowest);
-        if (proposed.serial() < session.lowest) {
-            return new Outcome(proposed.serial(), 0, new Reply.Forgotten());
+        if (proposed.sequence() < session.lowest) {
+            return new Outcome(proposed.sequence(), 0, new Reply.Forgotten());
         }
-        return session.outcomes.get(proposed.serial());
+        return session.outcomes.get(proposed.sequence());
     }
 
     /**
@@ -365,11 +366,11 @@ public final class Sessions {
     }
 
     /** The session stays open: earlier commands are refused and later ones applied. */
-    private void forgetBelow(Session session, long serial) {
-        if (serial > session.lowest) {
-            session.lowest = serial;
+    private void forgetBelow(Session session, long sequence) {
+        if (sequence > session.lowest) {
+            session.lowest = sequence;
             outcomes -= session.outcomes.count();
-            bytes -= session.outcomes.forgetBelow(serial);
+            bytes -= session.outcomes.forgetBelow(sequence);
             outcomes += session.outcomes.count();
         }
     }
@@ -380,7 +381,7 @@ public final class Sessions {
         first.remove();
         eldest = null;
         newest = dropped == newest ? null : newest;
-        byLife.remove(dropped.gateway.life());
+        byGatewayId.remove(dropped.gateway.life());
         bytes -= dropped.outcomes.size();
         outcomes -= dropped.outcomes.count();
         gone.put(dropped.number, dropped.gateway);

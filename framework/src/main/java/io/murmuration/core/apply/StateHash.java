@@ -102,7 +102,7 @@ final class StateHash {
                     .number(session.outcomes().size());
             for (ClientRpc.Outcome outcome : session.outcomes()) {
                 boolean declined = outcome.reply() instanceof ClientRpc.Reply.Declined;
-                digest.number(outcome.serial()).number(outcome.index()).number(declined ? 1 : 0);
+                digest.number(outcome.sequence()).number(outcome.index()).number(declined ? 1 : 0);
             }
         }
         digest.number(table.gone().size());

@@ -4,7 +4,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.RestorePoint;
-import io.murmuration.core.model.SuccessorSnapshot;
+import io.murmuration.core.model.storage.SuccessorSnapshot;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.murmuration.core.apply;
 
 /** Ends the dry run of a timer that would emit an effect for which the backlog has no room. */
-final class TimerMustWait extends RuntimeException {
+public final class TimerMustWait extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** The name of the effect's key. */
-    final String queue;
+    public final String queue;
 
     TimerMustWait(String queue) {
         super(null, null, false, false);

@@ -1,10 +1,10 @@
 package io.murmuration.core.client;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
-import io.murmuration.core.model.Deadline;
-import io.murmuration.core.model.Order;
-import io.murmuration.core.model.Ruling;
 import io.murmuration.core.model.Ticket;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdminRequestTracker {
     /** The maximum number of pending admin requests. */
-    static final int ORDERS_MAX = 64;
+    static final int ADMIN_REQUESTS_MAX = 64;
 
     private final ClientSettings settings;
     private final LeaderSearch search;
-    private final UUID life;
+    private final UUID gatewayId;
     private final TreeMap<Long, Open> open = new TreeMap<>();
     private long turn;
 
     /** A pending admin request. */
     private static final class Open {
         final Request request;
-        final Order order;
+        final AdminRequest adminRequest;
         long sendAt;
         boolean sent;
         boolean unanswered;
@@ -44,26 +44,27 @@ final class AdminRequestTracker {
         @Nullable
         Ticket ticket;
 
-        Open(Request request, Order order, long now) {
+        Open(Request request, AdminRequest adminRequest, long now) {
             this.request = request;
-            this.order = order;
+            this.adminRequest = adminRequest;
             this.sendAt = now;
         }
     }
 
-    AdminRequestTracker(ClientSettings settings, LeaderSearch search, UUID life) {
+    AdminRequestTracker(ClientSettings settings, LeaderSearch search, UUID gatewayId) {
         this.settings = settings;
         this.search = search;
-        this.life = life;
+        this.gatewayId = gatewayId;
     }
 
-    void order(Request request, Order order, long now, List<Effect> out) {
-        if (open.size() >= ORDERS_MAX) {
-            String sentence = ErrorMessages.tooManyOrders(settings.group(), ORDERS_MAX, settings.retryAfter(0));
+    void order(Request request, AdminRequest adminRequest, long now, List<Effect> out) {
+        if (open.size() >= ADMIN_REQUESTS_MAX) {
+            String sentence =
+                    ErrorMessages.tooManyAdminRequests(settings.group(), ADMIN_REQUESTS_MAX, settings.retryAfter(0));
             out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, settings.retryAfter(0)));
             return;
         }
-        open.put(request.number(), new Open(request, order, now));
+        open.put(request.number(), new Open(request, adminRequest, now));
     }
 
     /** Sends the requests that are due to the presumed leader. */
@@ -87,7 +88,8 @@ final class AdminRequestTracker {
                 long timeoutMillis = Math.max(1, (each.request.deadline() - now) / 1_000_000);
                 out.add(new Effect.Send(
                         search.node(),
-                        new ClientRpc.Control(life, each.request.number(), each.order, timeoutMillis, each.ticket)));
+                        new ClientRpc.Control(
+                                gatewayId, each.request.number(), each.adminRequest, timeoutMillis, each.ticket)));
             }
         }
     }
@@ -98,13 +100,13 @@ final class AdminRequestTracker {
                 && open.values().stream().anyMatch(each -> each.unanswered && Deadline.due(each.sendAt, now));
     }
 
-    void ruled(String from, ClientRpc.Ruled ruled, long now, List<Effect> out) {
-        Open asked = ruled.life().equals(life) ? open.get(ruled.id()) : null;
+    void controlReply(String from, ClientRpc.ControlReply controlReply, long now, List<Effect> out) {
+        Open asked = controlReply.gatewayId().equals(gatewayId) ? open.get(controlReply.id()) : null;
         if (asked == null) {
             return;
         }
-        Ruling ruling = ruled.ruling();
-        if (ruling instanceof Ruling.NotLeader elsewhere) {
+        AdminResponse response = controlReply.response();
+        if (response instanceof AdminResponse.NotLeader elsewhere) {
             if (asked.unanswered && from.equals(search.node())) {
                 asked.unanswered = false;
                 asked.sendAt = now;
@@ -112,24 +114,24 @@ final class AdminRequestTracker {
             }
             return;
         }
-        if (ruling instanceof Ruling.StillWanted wanted) {
+        if (response instanceof AdminResponse.TicketIssued wanted) {
             confirm(asked, from, wanted.ticket(), now);
             return;
         }
         Ticket ticket = asked.ticket;
-        if (ticket == null || ticket.term() != ruled.term()) {
+        if (ticket == null || ticket.term() != controlReply.term()) {
             return;
         }
         asked.unanswered = false;
         search.answeredBy(from);
-        if (ruling instanceof Ruling.Underway underway) {
+        if (response instanceof AdminResponse.InProgress underway) {
             asked.how = underway.how();
-        } else if (ruling instanceof Ruling.Settled settled) {
-            open.remove(ruled.id());
-            out.add(new Effect.Settled(ruled.id(), settled.members()));
-        } else if (ruling instanceof Ruling.Declined declined) {
-            open.remove(ruled.id());
-            out.add(new Effect.Fail(ruled.id(), Failure.DECLINED, declined.why()));
+        } else if (response instanceof AdminResponse.Completed settled) {
+            open.remove(controlReply.id());
+            out.add(new Effect.Settled(controlReply.id(), settled.members()));
+        } else if (response instanceof AdminResponse.Declined declined) {
+            open.remove(controlReply.id());
+            out.add(new Effect.Fail(controlReply.id(), Failure.DECLINED, declined.why()));
         }
     }
 
@@ -175,13 +177,13 @@ final class AdminRequestTracker {
         long number = order.request.number();
         String how = order.how;
         if (how != null) {
-            return new Effect.Fail(number, Failure.UNKNOWN, ErrorMessages.orderOpen(settings.group(), how));
+            return new Effect.Fail(number, Failure.UNKNOWN, ErrorMessages.adminRequestInFlight(settings.group(), how));
         }
         return order.sent
                 ? new Effect.Fail(
                         number,
                         Failure.UNKNOWN,
-                        ErrorMessages.orderUnanswered(settings.group(), order.request, search, now))
+                        ErrorMessages.adminRequestUnanswered(settings.group(), order.request, search, now))
                 : new Effect.Fail(
                         number,
                         Failure.NO_LEADER,
@@ -194,7 +196,7 @@ final class AdminRequestTracker {
         for (Open each : left) {
             Failure failure = each.sent ? Failure.UNKNOWN : Failure.CLOSED;
             String sentence = each.sent
-                    ? ErrorMessages.orderOpen(settings.group(), why)
+                    ? ErrorMessages.adminRequestInFlight(settings.group(), why)
                     : ErrorMessages.closed(settings.group(), why);
             out.add(new Effect.Fail(each.request.number(), failure, sentence));
         }

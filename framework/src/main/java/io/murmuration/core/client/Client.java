@@ -1,10 +1,10 @@
 package io.murmuration.core.client;
 
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.ClientRpc;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -53,9 +53,9 @@ public final class Client {
         nodes = settings.members();
         search = new LeaderSearch(settings);
         commands = new CommandTracker(settings, search, random);
-        UUID life = new UUID(random.nextLong(), random.nextLong());
-        reads = new ReadTracker(settings, search, life, RECOVERING);
-        adminRequests = new AdminRequestTracker(settings, search, life);
+        UUID gatewayId = new UUID(random.nextLong(), random.nextLong());
+        reads = new ReadTracker(settings, search, gatewayId, RECOVERING);
+        adminRequests = new AdminRequestTracker(settings, search, gatewayId);
     }
 
     /**
@@ -126,14 +126,14 @@ public final class Client {
      * Submits an admin request.
      *
      * @param request the request's number and deadline
-     * @param order the requested operation
+     * @param adminRequest the requested operation
      * @param now the monotonic clock
      * @return the effects to perform
      */
-    public List<Effect> order(Request request, Order order, long now) {
+    public List<Effect> order(Request request, AdminRequest adminRequest, long now) {
         List<Effect> out = new ArrayList<>(0);
         if (admit(request, out)) {
-            adminRequests.order(request, order, now, out);
+            adminRequests.order(request, adminRequest, now, out);
         }
         return proceed(now, out);
     }
@@ -405,8 +405,8 @@ public final class Client {
             queries.answered(from, answered, out);
         } else if (answer instanceof ClientRpc.QueryRefused refused && queries != null) {
             queries.refused(from, refused, now);
-        } else if (answer instanceof ClientRpc.Ruled ruled) {
-            adminRequests.ruled(from, ruled, now, out);
+        } else if (answer instanceof ClientRpc.ControlReply controlReply) {
+            adminRequests.controlReply(from, controlReply, now, out);
         }
         return proceed(now, out);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the pending commands, indexed by sequence number ({@code serial}) and by deadline. The owner bounds it:
+ * Holds the pending commands, indexed by sequence number ({@code sequence}) and by deadline. The owner bounds it:
  * sequence numbers are consecutive and at most {@link CommandTracker#AHEAD_MAX} apart, so they fit into a ring buffer.
  * Not thread-safe.
  */
@@ -29,42 +29,42 @@ final class CommandBacklog {
 
     /** Adds a command. Its sequence number must exceed all those added since {@link #removeAll}. */
     void add(PendingCommand command) {
-        long serial = command.serial;
+        long sequence = command.sequence;
         if (size == 0) {
-            lowest = serial;
-            unsentFrom = serial;
+            lowest = sequence;
+            unsentFrom = sequence;
         }
-        if (serial - lowest >= ring.length) {
-            widen(serial);
+        if (sequence - lowest >= ring.length) {
+            widen(sequence);
         }
-        ring[place(serial)] = command;
-        end = serial + 1;
+        ring[place(sequence)] = command;
+        end = sequence + 1;
         size++;
         Request request = command.request;
         command.expiry = deadlines.set(request.deadline(), request.number(), command);
         bytes += command.command.size();
     }
 
-    private void widen(long serial) {
+    private void widen(long sequence) {
         @Nullable PendingCommand[] narrow = ring;
         int places = narrow.length;
-        while (serial - lowest >= places) {
+        while (sequence - lowest >= places) {
             places *= 2;
         }
         ring = new PendingCommand[places];
         for (PendingCommand command : narrow) {
             if (command != null) {
-                ring[place(command.serial)] = command;
+                ring[place(command.sequence)] = command;
             }
         }
     }
 
-    private int place(long serial) {
-        return (int) serial & (ring.length - 1);
+    private int place(long sequence) {
+        return (int) sequence & (ring.length - 1);
     }
 
     void remove(PendingCommand command) {
-        ring[place(command.serial)] = null;
+        ring[place(command.sequence)] = null;
         size--;
         while (size > 0 && ring[place(lowest)] == null) {
             lowest++;
@@ -76,8 +76,8 @@ final class CommandBacklog {
     /** Removes all commands and returns them in order. */
     List<PendingCommand> removeAll() {
         List<PendingCommand> removed = new ArrayList<>(size);
-        for (long serial = lowest; removed.size() < size; serial++) {
-            PendingCommand command = ring[place(serial)];
+        for (long sequence = lowest; removed.size() < size; sequence++) {
+            PendingCommand command = ring[place(sequence)];
             if (command != null) {
                 removed.add(command);
             }
@@ -95,8 +95,8 @@ final class CommandBacklog {
 
     /** Whether any pending command has been sent. */
     boolean anySent() {
-        for (long serial = lowest; size > 0 && serial < end; serial++) {
-            PendingCommand command = ring[place(serial)];
+        for (long sequence = lowest; size > 0 && sequence < end; sequence++) {
+            PendingCommand command = ring[place(sequence)];
             if (command != null && command.session != 0) {
                 return true;
             }
@@ -110,8 +110,8 @@ final class CommandBacklog {
     }
 
     @Nullable
-    PendingCommand bySerial(long serial) {
-        return size > 0 && serial >= lowest && serial < end ? ring[place(serial)] : null;
+    PendingCommand bySequence(long sequence) {
+        return size > 0 && sequence >= lowest && sequence < end ? ring[place(sequence)] : null;
     }
 
     /** The lowest pending sequence number, or {@code next} if there is none. */
@@ -126,7 +126,7 @@ final class CommandBacklog {
     /** The command that was submitted first, or null. */
     @Nullable
     PendingCommand oldest() {
-        return bySerial(lowest);
+        return bySequence(lowest);
     }
 
     /** The commands for the next message, in order, limited by the batch size and the send window. */
@@ -137,7 +137,7 @@ final class CommandBacklog {
         }
         List<PendingCommand> next = new ArrayList<>();
         long sum = 0;
-        for (; command != null && command.serial - lowest <= CommandTracker.WINDOW; command = unsentAfter(command)) {
+        for (; command != null && command.sequence - lowest <= CommandTracker.WINDOW; command = unsentAfter(command)) {
             sum += command.command.size();
             if ((sum > CommandTracker.BATCH_BYTES_MAX && !next.isEmpty()) || !inFlight.hasRoomFor(sum)) {
                 break;
@@ -151,19 +151,19 @@ final class CommandBacklog {
     @Nullable
     PendingCommand firstUnsent() {
         PendingCommand first = unsentFrom(Math.max(unsentFrom, lowest));
-        unsentFrom = first == null ? end : first.serial;
+        unsentFrom = first == null ? end : first.sequence;
         return first;
     }
 
     /** The next command after this one that is waiting to be sent, or null. */
     @Nullable
     PendingCommand unsentAfter(PendingCommand command) {
-        return unsentFrom(command.serial + 1);
+        return unsentFrom(command.sequence + 1);
     }
 
     private @Nullable PendingCommand unsentFrom(long from) {
-        for (long serial = from; size > 0 && serial < end; serial++) {
-            PendingCommand command = ring[place(serial)];
+        for (long sequence = from; size > 0 && sequence < end; sequence++) {
+            PendingCommand command = ring[place(sequence)];
             if (command != null && command.batch == null) {
                 return command;
             }
@@ -173,7 +173,7 @@ final class CommandBacklog {
 
     /** Marks a command for resending, because no in-flight message contains it any more. */
     void sendAgain(PendingCommand command) {
-        unsentFrom = Math.min(unsentFrom, command.serial);
+        unsentFrom = Math.min(unsentFrom, command.sequence);
     }
 
     /** Marks all commands for resending. */

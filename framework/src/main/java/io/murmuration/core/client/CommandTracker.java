@@ -4,9 +4,9 @@ import io.murmuration.core.client.PendingCommand.Batch;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * Sends and retries commands in one session at a time (§8, thesis 6.3): "The solution is for clients to assign unique
  * serial numbers to every command." Not thread-safe.
  *
- * <p>A sent command keeps its session and sequence number ({@code serial}) across retries. It is reported as <em>not
+ * <p>A sent command keeps its session and sequence number ({@code sequence}) across retries. It is reported as <em>not
  * applied</em> only if no copy was sent or every copy was definitely refused. A session belongs to one instance id
- * ({@code life}). If the Machine no longer knows the session, the tracker opens another under a new id, and retries the
- * commands that were definitely not applied in their original order.
+ * ({@code gatewayId}). If the Machine no longer knows the session, the tracker opens another under a new id, and
+ * retries the commands that were definitely not applied in their original order.
  */
 final class CommandTracker {
     /**
@@ -40,14 +40,14 @@ final class CommandTracker {
     private final CommandBacklog backlog = new CommandBacklog();
     private final SendWindow inFlight;
 
-    private UUID life;
+    private UUID gatewayId;
     private long session;
     /** When the session was last known to be alive; undefined before it is opened. */
     private long usedAt;
     /** Whether the session has ended. Nothing more is sent in it, but outcomes of sent commands are still accepted. */
     private boolean ended;
 
-    private long nextSerial = 1;
+    private long nextSequence = 1;
     private long nextBatch = 1;
     private @Nullable Batch opening;
     private int openTimeouts;
@@ -61,26 +61,26 @@ final class CommandTracker {
         this.search = search;
         this.random = random;
         this.inFlight = new SendWindow(settings.tNanos(), settings.crowd());
-        life = newLife();
+        gatewayId = newGatewayId();
     }
 
     // ---- requests
 
     void ask(Request request, Encoded command, List<Effect> out) {
-        long lowest = backlog.lowestOr(nextSerial);
+        long lowest = backlog.lowestOr(nextSequence);
         if (backlog.bytes() + command.size() > settings.bytesMax()) {
             Duration after = settings.retryAfter(overloads);
             String sentence = ErrorMessages.tooManyBytes(settings.group(), backlog.bytes(), settings.bytesMax(), after);
             out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after));
             return;
         }
-        if (nextSerial - lowest > AHEAD_MAX) {
+        if (nextSequence - lowest > AHEAD_MAX) {
             Duration after = settings.retryAfter(overloads);
-            String sentence = ErrorMessages.tooManySerials(settings.group(), lowest, AHEAD_MAX, after);
+            String sentence = ErrorMessages.tooManySequenceNumbers(settings.group(), lowest, AHEAD_MAX, after);
             out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after));
             return;
         }
-        backlog.add(new PendingCommand(request, command, nextSerial++));
+        backlog.add(new PendingCommand(request, command, nextSequence++));
     }
 
     CommandBacklog open() {
@@ -123,7 +123,7 @@ final class CommandTracker {
         if (opening == null) {
             opening = new Batch(nextBatch++, now, inFlight.timeout(openTimeouts));
             search.asking();
-            out.add(new Effect.Send(search.node(), new ClientRpc.Open(life, opening.number)));
+            out.add(new Effect.Send(search.node(), new ClientRpc.Open(gatewayId, opening.number)));
         }
     }
 
@@ -136,7 +136,7 @@ final class CommandTracker {
         List<ClientRpc.Proposal> proposals = new ArrayList<>(commands.size());
         for (PendingCommand command : commands) {
             if (command.session != 0 && command.session != session) {
-                throw new InvariantViolation("A command that was sent as sequence number " + command.serial
+                throw new InvariantViolation("A command that was sent as sequence number " + command.sequence
                         + " of session " + command.session + " must not be resent in session " + session + ".");
             }
             if (command.session == 0) {
@@ -145,12 +145,13 @@ final class CommandTracker {
             }
             command.sentTo = search.node();
             command.copies.leaves(batch.number);
-            proposals.add(new ClientRpc.Proposal(command.serial, command.command));
+            proposals.add(new ClientRpc.Proposal(command.sequence, command.command));
         }
         inFlight.sent(batch, commands);
         search.asking();
-        long lowest = backlog.lowestOr(nextSerial);
-        out.add(new Effect.Send(search.node(), new ClientRpc.Propose(life, batch.number, session, lowest, proposals)));
+        long lowest = backlog.lowestOr(nextSequence);
+        out.add(new Effect.Send(
+                search.node(), new ClientRpc.Propose(gatewayId, batch.number, session, lowest, proposals)));
     }
 
     /** Marks all pending commands for resending if the leader search has changed its target. */
@@ -169,7 +170,7 @@ final class CommandTracker {
     // ---- replies
 
     void opened(String from, ClientRpc.Opened opened, long now, List<Effect> out) {
-        if (!opened.life().equals(life) || (session != 0 && !mustRenew(now))) {
+        if (!opened.gatewayId().equals(gatewayId) || (session != 0 && !mustRenew(now))) {
             return;
         }
         if (opened.session() < session) {
@@ -189,7 +190,7 @@ final class CommandTracker {
     }
 
     void outcomes(String from, ClientRpc.Outcomes outcomes, long now, List<Effect> out) {
-        if (!outcomes.life().equals(life) || session == 0 || outcomes.session() != session) {
+        if (!outcomes.gatewayId().equals(gatewayId) || session == 0 || outcomes.session() != session) {
             return;
         }
         search.answeredBy(from);
@@ -199,7 +200,7 @@ final class CommandTracker {
         overloads = 0;
         for (Outcome outcome : outcomes.outcomes()) {
             ended |= outcome.reply() instanceof Reply.SessionUnknown;
-            PendingCommand command = backlog.bySerial(outcome.serial());
+            PendingCommand command = backlog.bySequence(outcome.sequence());
             if (command != null) {
                 settle(command, outcome, now, out);
             }
@@ -237,16 +238,16 @@ final class CommandTracker {
     }
 
     void refused(String from, ClientRpc.Refused refused, long now, List<Effect> out) {
-        if (!refused.life().equals(life)) {
+        if (!refused.gatewayId().equals(gatewayId)) {
             return;
         }
         follow();
-        boolean current = opening != null && refused.serials().isEmpty() && opening.number == refused.batch();
+        boolean current = opening != null && refused.sequences().isEmpty() && opening.number == refused.batch();
         if (current) {
             opening = null;
         }
-        for (long serial : refused.serials()) {
-            PendingCommand command = backlog.bySerial(serial);
+        for (long sequence : refused.sequences()) {
+            PendingCommand command = backlog.bySequence(sequence);
             if (command == null) {
                 continue;
             }
@@ -297,17 +298,17 @@ final class CommandTracker {
         }
         List<PendingCommand> all = backlog.removeAll();
         inFlight.releaseAll();
-        life = newLife();
+        gatewayId = newGatewayId();
         session = 0;
         ended = false;
         opening = null;
         openTimeouts = 0;
-        nextSerial = 1;
+        nextSequence = 1;
         for (PendingCommand command : all) {
             if (command.copies.mayTakeEffect()) {
                 unknown(command, now, "the session has since ended", out);
             } else {
-                backlog.add(command.inNextSession(nextSerial++));
+                backlog.add(command.inNextSession(nextSequence++));
             }
         }
     }
@@ -410,7 +411,7 @@ final class CommandTracker {
         out.add(new Effect.Fail(command.request.number(), failure, sentence));
     }
 
-    private UUID newLife() {
+    private UUID newGatewayId() {
         return new UUID(random.nextLong(), random.nextLong());
     }
 }

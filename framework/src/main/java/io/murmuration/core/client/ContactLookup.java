@@ -2,7 +2,7 @@ package io.murmuration.core.client;
 
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.ProbeRotation;
+import io.murmuration.core.model.time.ProbeRotation;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -79,7 +79,7 @@ public final class ContactLookup {
      * @param suggested the nodes that the application expects to be members
      * @param all supplies the nodes whose address is known
      * @param now the monotonic clock
-     * @return the nodes to send {@link FoundingRpc.AreYouEmpty} to
+     * @return the nodes to send {@link FoundingRpc.BootstrapProbe} to
      */
     public List<String> tick(Collection<String> suggested, Supplier<Collection<String>> all, long now) {
         Set<String> current = new LinkedHashSet<>(suggested);
@@ -113,7 +113,7 @@ public final class ContactLookup {
      * @return the updated result, or null if nothing has changed
      */
     public Lookup.@Nullable Known heard(Peer from, FoundingRpc rpc, long now) {
-        if (!(rpc instanceof FoundingRpc.Knows knows)) {
+        if (!(rpc instanceof FoundingRpc.GroupExists knows)) {
             return lookup.heard(from.node(), rpc, now);
         }
         boolean voter = knows.members().votes(from);

@@ -1,7 +1,7 @@
 package io.murmuration.core.client;
 
 import io.murmuration.core.client.IntrusiveList.Link;
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.time.Deadline;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 

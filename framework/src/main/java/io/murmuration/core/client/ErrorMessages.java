@@ -21,7 +21,7 @@ final class ErrorMessages {
                 after.toMillis());
     }
 
-    static String tooManySerials(String group, long lowest, int max, Duration after) {
+    static String tooManySequenceNumbers(String group, long lowest, int max, Duration after) {
         return String.format(
                 Locale.ROOT,
                 "Command %,d of this node's session with group %s is unanswered, and at most %,d commands may follow"
@@ -127,7 +127,7 @@ final class ErrorMessages {
                         + " and %s. It may have taken effect, or may still do so. Read the state to find out, or"
                         + " retry only if the command carries an id of your own that the fold uses to detect"
                         + " duplicates.",
-                command.serial,
+                command.sequence,
                 command.session,
                 group,
                 millis(now - command.firstSentAt),
@@ -136,7 +136,7 @@ final class ErrorMessages {
                 what);
     }
 
-    static String tooManyOrders(String group, int max, Duration after) {
+    static String tooManyAdminRequests(String group, int max, Duration after) {
         return String.format(
                 Locale.ROOT,
                 "This node reached its limit of %,d pending admin requests for group %s. This one was not sent. Retry"
@@ -146,12 +146,12 @@ final class ErrorMessages {
                 after.toMillis());
     }
 
-    static String orderOpen(String group, String how) {
+    static String adminRequestInFlight(String group, String how) {
         return "The admin request to group " + group + " has not completed and may still take effect: " + how
                 + " Check the status, or repeat the request, which is safe.";
     }
 
-    static String orderUnanswered(String group, Request request, LeaderSearch search, long now) {
+    static String adminRequestUnanswered(String group, Request request, LeaderSearch search, long now) {
         return String.format(
                 Locale.ROOT,
                 "No leader of group %s answered the admin request within %,d ms (asked: %s; last refusal: %s). It may"
@@ -175,7 +175,7 @@ final class ErrorMessages {
                         + " applied. Retry; a new session is being opened.",
                 command.session,
                 group,
-                command.serial);
+                command.sequence);
     }
 
     static String unknownType(String group, String leader, PendingCommand command) {

@@ -1,7 +1,7 @@
 package io.murmuration.core.client;
 
 import io.murmuration.core.model.ClientRpc.Refusal;
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

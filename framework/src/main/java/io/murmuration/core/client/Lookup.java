@@ -73,7 +73,7 @@ public final class Lookup {
      *
      * @param contacts the nodes whose address is known, in the order in which to probe them
      * @param now the monotonic clock
-     * @return the nodes to send {@link FoundingRpc.AreYouEmpty} to
+     * @return the nodes to send {@link FoundingRpc.BootstrapProbe} to
      */
     public List<String> tick(Collection<String> contacts, long now) {
         if (id != null && now - confirmedAt < REFRESH * tNanos) {
@@ -137,7 +137,7 @@ public final class Lookup {
             return null;
         }
         empty.remove(from);
-        return rpc instanceof FoundingRpc.Knows knows ? heardOf(from, knows.group(), knows.members(), now) : null;
+        return rpc instanceof FoundingRpc.GroupExists knows ? heardOf(from, knows.group(), knows.members(), now) : null;
     }
 
     private @Nullable Known heardOf(String from, UUID named, Members itsMembers, long now) {

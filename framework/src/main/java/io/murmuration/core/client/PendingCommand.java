@@ -13,7 +13,7 @@ final class PendingCommand {
     final SentCopies copies = new SentCopies();
 
     /** Its sequence number in the session. */
-    final long serial;
+    final long sequence;
     /** The session in which it was sent, or 0 if it is unsent. */
     long session;
     /** When the first copy was sent; undefined before that. */
@@ -36,15 +36,15 @@ final class PendingCommand {
     @Nullable
     String sessionEnded;
 
-    PendingCommand(Request request, Encoded command, long serial) {
+    PendingCommand(Request request, Encoded command, long sequence) {
         this.request = request;
         this.command = command;
-        this.serial = serial;
+        this.sequence = sequence;
     }
 
     /** The same request with a sequence number of the next session. Only valid if no copy can take effect. */
-    PendingCommand inNextSession(long nextSerial) {
-        PendingCommand next = new PendingCommand(request, command, nextSerial);
+    PendingCommand inNextSession(long nextSequence) {
+        PendingCommand next = new PendingCommand(request, command, nextSequence);
         next.sessionEnded = sessionEnded;
         return next;
     }

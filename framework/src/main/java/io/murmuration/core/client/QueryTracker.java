@@ -2,8 +2,8 @@ package io.murmuration.core.client;
 
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Refusal;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,7 +36,7 @@ final class QueryTracker {
     private static final int AVOIDED_FOR = 4;
 
     private final ClientSettings settings;
-    private final UUID life;
+    private final UUID gatewayId;
 
     private final TreeMap<Long, Asked> open = new TreeMap<>();
     private final TreeMap<Long, Asked> unsent = new TreeMap<>();
@@ -54,9 +54,9 @@ final class QueryTracker {
 
     private long bytes;
 
-    QueryTracker(ClientSettings settings, UUID life) {
+    QueryTracker(ClientSettings settings, UUID gatewayId) {
         this.settings = settings;
-        this.life = life;
+        this.gatewayId = gatewayId;
         this.nodes = settings.members();
     }
 
@@ -148,7 +148,7 @@ final class QueryTracker {
             asked.tries++;
             long timeoutMillis = Math.max(1, (asked.request.deadline() - now) / 1_000_000);
             out.add(new Effect.SendQuery(
-                    node, new ClientRpc.Query(life, asked.request.number(), asked.query, timeoutMillis)));
+                    node, new ClientRpc.Query(gatewayId, asked.request.number(), asked.query, timeoutMillis)));
         }
     }
 
@@ -196,7 +196,7 @@ final class QueryTracker {
 
     /** Completes a query with the first reply from any node, and ignores later ones. */
     void answered(String from, ClientRpc.Answer answer, List<Effect> out) {
-        if (!answer.life().equals(life)) {
+        if (!answer.gatewayId().equals(gatewayId)) {
             return;
         }
         avoided.remove(from);
@@ -209,7 +209,7 @@ final class QueryTracker {
 
     /** Retries on another node immediately, but pauses for T / 5 after as many refusals as there are nodes. */
     void refused(String from, ClientRpc.QueryRefused refused, long now) {
-        if (!refused.life().equals(life)) {
+        if (!refused.gatewayId().equals(gatewayId)) {
             return;
         }
         Asked asked = open.get(refused.id());

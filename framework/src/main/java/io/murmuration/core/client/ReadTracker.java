@@ -3,7 +3,7 @@ package io.murmuration.core.client;
 import io.murmuration.core.client.DeadlineQueue.Alarm;
 import io.murmuration.core.client.IntrusiveList.Link;
 import io.murmuration.core.model.ClientRpc;
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ final class ReadTracker {
 
     private final ClientSettings settings;
     private final LeaderSearch search;
-    private final UUID life;
+    private final UUID gatewayId;
 
     /** The pending reads, in ascending order of their numbers. */
     private final IntrusiveList<Read> open = new IntrusiveList<>();
@@ -53,10 +53,10 @@ final class ReadTracker {
     private boolean recovering;
     private String whyDown;
 
-    ReadTracker(ClientSettings settings, LeaderSearch search, UUID life, String whyDown) {
+    ReadTracker(ClientSettings settings, LeaderSearch search, UUID gatewayId, String whyDown) {
         this.settings = settings;
         this.search = search;
-        this.life = life;
+        this.gatewayId = gatewayId;
         this.whyDown = whyDown;
     }
 
@@ -162,7 +162,7 @@ final class ReadTracker {
         }
         retryAtOfRound.put(round, now + replyTimeout());
         search.asking();
-        out.add(new Effect.Send(search.node(), new ClientRpc.ReadIndex(life, round)));
+        out.add(new Effect.Send(search.node(), new ClientRpc.ReadIndex(gatewayId, round)));
     }
 
     /** When another ReadIndex may be sent while one is in flight. The delay lets more reads share the next one. */
@@ -199,7 +199,7 @@ final class ReadTracker {
 
     /** Handles a confirmation. Even a late one is valid: its sender was the leader after those reads had arrived. */
     void ready(String from, ClientRpc.ReadReady ready, List<Effect> out) {
-        if (!ready.life().equals(life) || ready.id() >= nextRound) {
+        if (!ready.gatewayId().equals(gatewayId) || ready.id() >= nextRound) {
             return;
         }
         search.answeredBy(from);
@@ -222,7 +222,7 @@ final class ReadTracker {
 
     void refused(ClientRpc.ReadRefused refused, long now) {
         follow();
-        if (refused.life().equals(life) && retryAtOfRound.remove(refused.id()) != null) {
+        if (refused.gatewayId().equals(gatewayId) && retryAtOfRound.remove(refused.id()) != null) {
             search.refused(refused.refusal(), refused.leader(), now);
         }
     }

@@ -1,12 +1,12 @@
 package io.murmuration.core.election;
 
 import io.murmuration.core.model.Ballot;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
@@ -161,15 +161,15 @@ public final class Election {
      * this term.
      *
      * @param gateway the node of the requesting Gateway
-     * @param life that Gateway's instance id
+     * @param gatewayId that Gateway's instance id
      * @param id that Gateway's id for the batch of reads
      * @param index Log's commit index when the read arrived
      * @param term the term that Log led then
      * @param now the monotonic clock in nanoseconds
      * @return the effects
      */
-    public List<Effect> confirmRead(String gateway, UUID life, long id, long index, long term, long now) {
-        roles.confirmRead(gateway, life, id, index, term, now);
+    public List<Effect> confirmRead(String gateway, UUID gatewayId, long id, long index, long term, long now) {
+        roles.confirmRead(gateway, gatewayId, id, index, term, now);
         return state.take();
     }
 
@@ -185,7 +185,7 @@ public final class Election {
      */
     public List<Effect> logPulse(EntryId last, long commit, boolean writing, long written, long now) {
         state.stalls.logAnswered(last, commit, writing, written, now);
-        roles.pulsed(now);
+        roles.healthReported(now);
         return state.take();
     }
 
@@ -210,7 +210,7 @@ public final class Election {
      */
     public List<Effect> machinePulse(long applied, long now) {
         state.stalls.machineAnswered(applied, now);
-        roles.pulsed(now);
+        roles.healthReported(now);
         return state.take();
     }
 
@@ -223,7 +223,7 @@ public final class Election {
      * @return the effects
      */
     public List<Effect> handOver(long term, HandOverStep step, long now) {
-        roles.handOver(term, step, now);
+        roles.transferStep(term, step, now);
         return state.take();
     }
 

@@ -9,9 +9,9 @@ import java.util.OptionalInt;
  * @param timeout T: election timeouts are chosen randomly from [T, 2 T)
  * @param priority of two healthy voters, the one with the higher priority should lead; it never affects voting
  * @param leaseDriftPercent the maximum clock drift between two nodes during T, in percent; empty disables lease reads
- * @param dozes whether an idle group may become quiescent, which requires the shell to report silent nodes
+ * @param mayQuiesce whether an idle group may become quiescent, which requires the shell to report silent nodes
  */
-public record ElectionSettings(Duration timeout, int priority, OptionalInt leaseDriftPercent, boolean dozes) {
+public record ElectionSettings(Duration timeout, int priority, OptionalInt leaseDriftPercent, boolean mayQuiesce) {
     /**
      * Settings for a group that never becomes quiescent.
      *

@@ -37,8 +37,8 @@ final class ElectionState {
     boolean prioritySuspended;
 
     private List<Effect> effects = new ArrayList<>();
-    private Role toldRole = Role.FOLLOWER;
-    private long toldTerm;
+    private Role reportedRole = Role.FOLLOWER;
+    private long reportedTerm;
 
     ElectionState(Peer self, ElectionSettings settings, Ballot recovered, RandomGenerator random) {
         this.self = self;
@@ -47,7 +47,7 @@ final class ElectionState {
         this.ballots = new TermAndVote(recovered);
         this.timer = new ElectionTimer(timeout, random);
         this.stalls = new StallDetector(timeout);
-        this.toldTerm = recovered.term();
+        this.reportedTerm = recovered.term();
     }
 
     long term() {
@@ -75,10 +75,10 @@ final class ElectionState {
 
     /** Reports role and term if one of them has changed. */
     void report(Role role, String why) {
-        if (role != toldRole || term() != toldTerm) {
-            toldRole = role;
-            toldTerm = term();
-            emit(new Effect.Became(toldRole, toldTerm, why));
+        if (role != reportedRole || term() != reportedTerm) {
+            reportedRole = role;
+            reportedTerm = term();
+            emit(new Effect.Became(reportedRole, reportedTerm, why));
         }
     }
 
@@ -128,7 +128,7 @@ final class ElectionState {
         return attempt;
     }
 
-    void askPulses(long now) {
+    void probeHealth(long now) {
         if (stalls.asksLog(now)) {
             emit(new Effect.AskLogPulse());
         }

@@ -1,6 +1,6 @@
 package io.murmuration.core.election;
 
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.time.Deadline;
 import java.util.random.RandomGenerator;
 
 /**

@@ -1,10 +1,10 @@
 package io.murmuration.core.election;
 
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,16 +36,16 @@ final class LeaderTracker {
     private long heardAt;
     private @Nullable Unanswered unanswered;
     /** The heartbeat that made this node quiescent; null while it is active. */
-    private @Nullable Unanswered dozing;
+    private @Nullable Unanswered quiescence;
 
     /** Maps rounds of the leader of {@link #marksTerm} to their arrival times, sampled at least T / 20 apart. */
     private final TreeMap<Long, Long> marks = new TreeMap<>();
 
     private long marksTerm;
-    /** The latest round in which the leader of {@link #dozeTerm} said whether to be quiescent. */
-    private long dozeRound;
+    /** The latest round in which the leader of {@link #quiescenceTerm} said whether to be quiescent. */
+    private long quiescenceRound;
 
-    private long dozeTerm;
+    private long quiescenceTerm;
 
     private record Unanswered(Peer from, ElectionRpc.Heartbeat heartbeat) {}
 
@@ -65,7 +65,7 @@ final class LeaderTracker {
     }
 
     boolean isQuiescent() {
-        return dozing != null;
+        return quiescence != null;
     }
 
     LeaderDownHint leaderDown() {
@@ -91,36 +91,36 @@ final class LeaderTracker {
     }
 
     private long quiescentGrace() {
-        return dozing == null ? 0 : QUIESCENT_GRACE_TIMEOUTS * state.timeout;
+        return quiescence == null ? 0 : QUIESCENT_GRACE_TIMEOUTS * state.timeout;
     }
 
     /**
      * Enters or leaves quiescence as the heartbeat proposes. This node enters it only if it has no pending work, and
      * reports the outcome in its reply.
      */
-    void doze(Peer from, ElectionRpc.Heartbeat heartbeat, long now) {
-        long since = heartbeat.term() == dozeTerm ? dozeRound : -1;
+    void quiesce(Peer from, ElectionRpc.Heartbeat heartbeat, long now) {
+        long since = heartbeat.term() == quiescenceTerm ? quiescenceRound : -1;
         if (heartbeat.round() < since || (heartbeat.round() == since && heartbeat.doze())) {
             // Reordered heartbeat. Within one round, the wake-up is always sent last.
             return;
         }
-        dozeTerm = heartbeat.term();
-        dozeRound = heartbeat.round();
-        boolean before = dozing != null;
-        boolean dozes = heartbeat.doze()
-                && state.settings.dozes()
+        quiescenceTerm = heartbeat.term();
+        quiescenceRound = heartbeat.round();
+        boolean before = quiescence != null;
+        boolean quiescent = heartbeat.doze()
+                && state.settings.mayQuiesce()
                 && !state.retiring
                 && state.fences.standsAt(state.term())
                 && state.stalls.settled(now);
-        dozing = dozes ? new Unanswered(from, heartbeat) : null;
-        if (dozes != before) {
-            state.emit(new Effect.Doze(dozes ? List.of(from.node()) : List.of()));
+        quiescence = quiescent ? new Unanswered(from, heartbeat) : null;
+        if (quiescent != before) {
+            state.emit(new Effect.Doze(quiescent ? List.of(from.node()) : List.of()));
         }
     }
 
     /** The leader's node has fallen silent. It counts as heard until {@code since}, and learns that this node woke. */
     void silent(String node, long since, long now) {
-        Unanswered last = dozing;
+        Unanswered last = quiescence;
         if (last == null || !last.from().node().equals(node)) {
             return;
         }
@@ -135,7 +135,7 @@ final class LeaderTracker {
      * the leader is reported down and, if it is alive, should resume its heartbeats.
      */
     void leaveQuiescence(long now) {
-        Unanswered last = dozing;
+        Unanswered last = quiescence;
         if (last != null) {
             wake(now);
             state.reply(last.from(), replyTo(last.heartbeat(), now));
@@ -144,8 +144,8 @@ final class LeaderTracker {
 
     /** Leaves quiescence, and restarts the election timer without the grace period. */
     private void wake(long now) {
-        if (dozing != null) {
-            dozing = null;
+        if (quiescence != null) {
+            quiescence = null;
             state.timer.reset(now);
             state.emit(new Effect.Doze(List.of()));
         }
@@ -243,7 +243,7 @@ final class LeaderTracker {
                 state.stalls.applied(),
                 !state.retiring && state.stalls.healthy(now),
                 state.priority(),
-                dozing != null);
+                quiescence != null);
     }
 
     private void leads(String node) {

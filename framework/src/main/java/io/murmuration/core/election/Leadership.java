@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Heartbeat replies carry each follower's last entry, applied index, health and priority, from which
  * {@link TransferCoordinator} decides whether it should lead instead. Under a {@link Lease}, reads need no round.
  *
- * <p>A group that has been idle for T becomes quiescent ("dozes") once all followers agree. Rounds then start only
- * every {@link #DOZE_TIMEOUTS} T, and a follower counts as heard until its node is reported silent. That replaces
+ * <p>A group that has been idle for T becomes quiescent once all followers agree. Rounds then start only
+ * every {@link #QUIESCENCE_TIMEOUTS} T, and a follower counts as heard until its node is reported silent. That replaces
  * replies for check-quorum only: reads and leases always require an answered round.
  */
 final class Leadership {
     /** The interval between rounds of a quiescent group, in election timeouts. */
-    static final int DOZE_TIMEOUTS = 2;
+    static final int QUIESCENCE_TIMEOUTS = 2;
     /** A group becomes quiescent only if no follower lags by more than this many rounds. */
     private static final int ROUNDS_BEHIND_MAX = 5;
 
@@ -51,7 +51,7 @@ final class Leadership {
     /** Whether the last round proposed quiescence. Followers enter it immediately, the leader once all have agreed. */
     private boolean offers;
 
-    private boolean dozing;
+    private boolean quiescent;
 
     Leadership(ElectionState state, long now) {
         this.state = state;
@@ -64,7 +64,7 @@ final class Leadership {
     }
 
     boolean isQuiescent() {
-        return dozing;
+        return quiescent;
     }
 
     /** When the next round is due. */
@@ -79,22 +79,23 @@ final class Leadership {
 
     /** Starts a round: sends heartbeats, less often to silent members, and probes this node's Log and Machine. */
     void startRound(long now) {
-        boolean quietForT = state.settings.dozes() && isQuietForT(now);
-        boolean dozed = dozing;
-        setQuiescent(quietForT && all(follower -> dozes(follower) && (!dozing || follower.answered == round)), now);
-        offers = quietForT && (dozing || !dozed);
+        boolean quietForT = state.settings.mayQuiesce() && isQuietForT(now);
+        boolean wasQuiescent = quiescent;
+        setQuiescent(
+                quietForT && all(follower -> isQuiescent(follower) && (!quiescent || follower.answered == round)), now);
+        offers = quietForT && (quiescent || !wasQuiescent);
         begin(now);
         beatAt = now + state.timeout / 10;
-        if (dozing) {
+        if (quiescent) {
             // Align the rounds of all groups on this node, so that their heartbeats share one message.
-            long span = DOZE_TIMEOUTS * state.timeout;
+            long span = QUIESCENCE_TIMEOUTS * state.timeout;
             beatAt = now + span - Math.floorMod(now, span);
             quorumCheckAt = beatAt + state.timeout;
         }
         String told = "";
         for (Map.Entry<Peer, FollowerContact> each : followers.entrySet()) {
             FollowerContact follower = each.getValue();
-            boolean silent = !dozing && now - follower.heardAt >= state.timeout;
+            boolean silent = !quiescent && now - follower.heardAt >= state.timeout;
             if (!silent || now - follower.sentAt >= state.timeout / 2) {
                 follower.sentAt = now;
                 // Two incarnations of a node share a name and sort next to each other. Send only once.
@@ -104,7 +105,7 @@ final class Leadership {
                 }
             }
         }
-        state.askPulses(now);
+        state.probeHealth(now);
         confirmed();
         transfers.check(now);
     }
@@ -156,7 +157,7 @@ final class Leadership {
         if (reply.round() >= follower.answered) {
             follower.answered = reply.round();
             follower.said = reply;
-            if (dozing && !reply.dozes()) {
+            if (quiescent && !reply.dozes()) {
                 leaveQuiescence(now);
                 startRound(now);
             }
@@ -172,19 +173,19 @@ final class Leadership {
      * flight, and otherwise when the current one is confirmed or T/10 has passed. A valid lease, which is checked after
      * the read index was taken, confirms the read at once.
      */
-    void confirm(String gateway, UUID life, long id, long index, long now) {
+    void confirm(String gateway, UUID gatewayId, long id, long index, long now) {
         // Wake even under a lease: the group is in use, and the lease should cover the next read too.
         leaveQuiescence(now);
         quiet = false;
         if (lease.holds(now)) {
-            ReadIndexQueue.ready(state, gateway, life, id, index);
+            ReadIndexQueue.ready(state, gateway, gatewayId, id, index);
             return;
         }
         if (reads.isFull()) {
-            ReadIndexQueue.refuse(state, gateway, life, id, ClientRpc.Refusal.OVERLOADED, state.self.node());
+            ReadIndexQueue.refuse(state, gateway, gatewayId, id, ClientRpc.Refusal.OVERLOADED, state.self.node());
             return;
         }
-        reads.add(gateway, life, id, index, round + 1);
+        reads.add(gateway, gatewayId, id, index, round + 1);
         if (!roundInFlight()) {
             startReadRound(now);
         }
@@ -201,10 +202,10 @@ final class Leadership {
 
     /** The configuration has changed, so earlier replies no longer confirm a read. */
     void membersChanged(long now) {
-        List<Peer> dozed = offers ? List.copyOf(followers.keySet()) : List.of();
+        List<Peer> quiesced = offers ? List.copyOf(followers.keySet()) : List.of();
         leaveQuiescence(now);
         updateMembers(now);
-        dozed.stream().filter(peer -> !followers.containsKey(peer)).forEach(this::wake);
+        quiesced.stream().filter(peer -> !followers.containsKey(peer)).forEach(this::wake);
         lease.membersChanged();
         if (!reads.isEmpty()) {
             reads.waitFor(round + 1);
@@ -213,7 +214,7 @@ final class Leadership {
     }
 
     /** Handles Log's step in a leadership transfer. */
-    void handOver(HandOverStep step, long now) {
+    void transferStep(HandOverStep step, long now) {
         askAgain(now);
         transfers.step(step, now);
     }
@@ -229,7 +230,7 @@ final class Leadership {
         if (offers) {
             followers.keySet().forEach(this::wake);
         }
-        if (dozing) {
+        if (quiescent) {
             state.emit(new Effect.Doze(List.of()));
         }
         reads.refuseAll(state);
@@ -241,8 +242,8 @@ final class Leadership {
     }
 
     /** Leaves quiescence if a health probe shows pending work, so that heartbeats and stall detection resume. */
-    void pulsed(long now) {
-        if (dozing && state.stalls.waits()) {
+    void healthReported(long now) {
+        if (quiescent && state.stalls.waits()) {
             leaveQuiescence(now);
             startRound(now);
         }
@@ -250,7 +251,7 @@ final class Leadership {
 
     /** A node that this quiescent group relies on has fallen silent. */
     void silent(String node, long since, long now) {
-        if (!dozing) {
+        if (!quiescent) {
             return;
         }
         leaveQuiescence(node, since, now);
@@ -267,7 +268,7 @@ final class Leadership {
         if (!before || !quiet) {
             quietSince = now;
         }
-        return quiet && (dozing || now - quietSince >= state.timeout);
+        return quiet && (quiescent || now - quietSince >= state.timeout);
     }
 
     /** Whether the follower is responsive, healthy and caught up, and is not a voter with a higher priority. */
@@ -281,7 +282,7 @@ final class Leadership {
                 && (said.priority() <= state.priority() || !state.members.votes(peer));
     }
 
-    private static boolean dozes(FollowerContact follower) {
+    private static boolean isQuiescent(FollowerContact follower) {
         HeartbeatReply said = follower.said;
         return said != null && said.dozes();
     }
@@ -290,11 +291,11 @@ final class Leadership {
         return followers.values().stream().allMatch(condition);
     }
 
-    private void setQuiescent(boolean quiescent, long now) {
-        if (!quiescent) {
+    private void setQuiescent(boolean quiesce, long now) {
+        if (!quiesce) {
             leaveQuiescence(now);
-        } else if (!dozing) {
-            dozing = true;
+        } else if (!quiescent) {
+            quiescent = true;
             state.emit(
                     new Effect.Doze(followers.keySet().stream().map(Peer::node).toList()));
         }
@@ -307,10 +308,10 @@ final class Leadership {
 
     /** Resumes normal heartbeats, but {@code node} counts as heard only until {@code since}. */
     private void leaveQuiescence(@Nullable String node, long since, long now) {
-        if (!dozing) {
+        if (!quiescent) {
             return;
         }
-        dozing = false;
+        quiescent = false;
         quiet = false;
         followers.forEach((peer, follower) -> {
             if (!peer.node().equals(node)) {
@@ -326,7 +327,7 @@ final class Leadership {
 
     /** Wakes a quiescent group, because a successor must have replied recently. */
     private void askAgain(long now) {
-        if (dozing) {
+        if (quiescent) {
             leaveQuiescence(now);
             startRound(now);
         }
@@ -355,7 +356,7 @@ final class Leadership {
         List<Heard> heard = new ArrayList<>();
         followers.forEach((peer, follower) -> {
             HeartbeatReply said = follower.said;
-            heard.add(new Heard(peer, dozing ? 0 : now - follower.heardAt, said == null || said.healthy()));
+            heard.add(new Heard(peer, quiescent ? 0 : now - follower.heardAt, said == null || said.healthy()));
         });
         return heard;
     }

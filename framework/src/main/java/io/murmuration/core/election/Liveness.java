@@ -1,6 +1,6 @@
 package io.murmuration.core.election;
 
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class Liveness {
     private static final long BACKOFF_MAX_NANOS = 5_000_000_000L;
 
     /** An action for the shell to perform. */
-    public sealed interface Order {}
+    public sealed interface Action {}
 
     /**
      * Connect to a node, and report the outcome with {@link #opened}, {@link #refused} or {@link #failed}. Report the
@@ -38,7 +38,7 @@ public final class Liveness {
      * @param node its name
      * @param attempt the id to report with the outcome
      */
-    public record Connect(String node, long attempt) implements Order {}
+    public record Connect(String node, long attempt) implements Action {}
 
     /**
      * Close a connection, or cancel an attempt, that is no longer needed.
@@ -46,7 +46,7 @@ public final class Liveness {
      * @param node the node's name
      * @param attempt the id from {@link Connect}
      */
-    public record Close(String node, long attempt) implements Order {}
+    public record Close(String node, long attempt) implements Action {}
 
     /**
      * Notify a group that a node's process is down.
@@ -54,7 +54,7 @@ public final class Liveness {
      * @param group the group's name
      * @param node the node's name
      */
-    public record Gone(String group, String node) implements Order {}
+    public record Gone(String group, String node) implements Action {}
 
     private static final class Connection {
         private final TreeSet<String> groups = new TreeSet<>();
@@ -95,15 +95,15 @@ public final class Liveness {
      * @param now nanoseconds on a monotonic clock
      * @return the actions to perform
      */
-    public List<Order> near(String group, Collection<String> nodes, long now) {
-        List<Order> orders = new ArrayList<>();
+    public List<Action> near(String group, Collection<String> nodes, long now) {
+        List<Action> actions = new ArrayList<>();
         connections.values().forEach(connection -> connection.groups.remove(group));
         for (String node : nodes) {
             Connection connection = connections.get(node);
             if (connection == null) {
                 connection = new Connection();
                 connections.put(node, connection);
-                attempt(node, connection, orders);
+                attempt(node, connection, actions);
             }
             connection.groups.add(group);
         }
@@ -113,11 +113,11 @@ public final class Liveness {
                 return false;
             }
             if (connection.open || connection.connecting) {
-                orders.add(new Close(entry.getKey(), connection.attempt));
+                actions.add(new Close(entry.getKey(), connection.attempt));
             }
             return true;
         });
-        return orders;
+        return actions;
     }
 
     /**
@@ -147,8 +147,8 @@ public final class Liveness {
      * @param now the monotonic clock in nanoseconds
      * @return the actions to perform
      */
-    public List<Order> closed(String node, long attempt, long now) {
-        List<Order> orders = new ArrayList<>();
+    public List<Action> closed(String node, long attempt, long now) {
+        List<Action> actions = new ArrayList<>();
         Connection connection = current(node, attempt);
         if (connection != null && connection.open) {
             connection.open = false;
@@ -160,10 +160,10 @@ public final class Liveness {
                 tryLater(connection, now);
             } else {
                 connection.pause = 0;
-                attempt(node, connection, orders);
+                attempt(node, connection, actions);
             }
         }
-        return orders;
+        return actions;
     }
 
     /**
@@ -174,11 +174,11 @@ public final class Liveness {
      * @param now the monotonic clock in nanoseconds
      * @return the actions to perform
      */
-    public List<Order> refused(String node, long attempt, long now) {
-        List<Order> orders = new ArrayList<>();
+    public List<Action> refused(String node, long attempt, long now) {
+        List<Action> actions = new ArrayList<>();
         Connection connection = current(node, attempt);
         if (connection == null || !connection.connecting) {
-            return orders;
+            return actions;
         }
         connection.connecting = false;
         if (connection.lost && connection.goneSince == Deadline.NEVER) {
@@ -186,14 +186,14 @@ public final class Liveness {
             connection.pause = 0;
         }
         if (connection.lost && now - connection.goneSince <= timeout) {
-            connection.groups.forEach(group -> orders.add(new Gone(group, node)));
+            connection.groups.forEach(group -> actions.add(new Gone(group, node)));
             connection.pause = Math.min(Math.max(timeout / FIRST_PAUSE, 2 * connection.pause), timeout / LONGEST_PAUSE);
             connection.tryAt = now + connection.pause;
         } else {
             connection.lost = false;
             tryLater(connection, now);
         }
-        return orders;
+        return actions;
     }
 
     /**
@@ -231,21 +231,21 @@ public final class Liveness {
      * @param now the monotonic clock in nanoseconds
      * @return the actions to perform
      */
-    public List<Order> wake(long now) {
-        List<Order> orders = new ArrayList<>();
+    public List<Action> wake(long now) {
+        List<Action> actions = new ArrayList<>();
         for (Map.Entry<String, Connection> entry : connections.entrySet()) {
             if (Deadline.due(entry.getValue().tryAt, now)) {
-                attempt(entry.getKey(), entry.getValue(), orders);
+                attempt(entry.getKey(), entry.getValue(), actions);
             }
         }
-        return orders;
+        return actions;
     }
 
-    private void attempt(String node, Connection connection, List<Order> orders) {
+    private void attempt(String node, Connection connection, List<Action> actions) {
         connection.attempt = ++attempts;
         connection.connecting = true;
         connection.tryAt = Deadline.NEVER;
-        orders.add(new Connect(node, connection.attempt));
+        actions.add(new Connect(node, connection.attempt));
     }
 
     private void tryLater(Connection connection, long now) {

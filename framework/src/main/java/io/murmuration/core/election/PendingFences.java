@@ -1,8 +1,8 @@
 package io.murmuration.core.election;
 
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.InvariantViolation;
-import io.murmuration.core.model.LostPatience;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.LocalTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -112,7 +112,7 @@ final class PendingFences {
         if (Deadline.missed(timeoutAt(), now, slack)) {
             attempts.values().forEach(attempt -> attempt.askedAt = now);
         } else if (Deadline.due(timeoutAt(), now)) {
-            throw new LostPatience("Log has not answered a fence for 60 s; the replica stops. Pending fences: "
+            throw new LocalTimeoutException("Log has not answered a fence for 60 s; the replica stops. Pending fences: "
                     + attempts.keySet() + ".");
         }
     }

@@ -15,11 +15,11 @@ final class PreVoteRule {
      *
      * @param ownTerm the voter's term
      * @param proposed the term in which the requester would campaign
-     * @param askerLast the last entry of the requester's log
+     * @param candidateLast the last entry of the requester's log
      * @param ownLast the last entry of the voter's log after its fence was answered
      * @return whether the voter would vote for the requester
      */
-    static boolean grants(long ownTerm, long proposed, EntryId askerLast, EntryId ownLast) {
-        return proposed > ownTerm && askerLast.atLeastAsUpToDateAs(ownLast);
+    static boolean grants(long ownTerm, long proposed, EntryId candidateLast, EntryId ownLast) {
+        return proposed > ownTerm && candidateLast.atLeastAsUpToDateAs(ownLast);
     }
 }

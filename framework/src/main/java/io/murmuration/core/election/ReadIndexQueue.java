@@ -14,7 +14,7 @@ final class ReadIndexQueue {
     /** The most queued reads. Gateways batch theirs, so this is ample. */
     static final int WAITING_MAX = 10_000;
 
-    private record Waiting(String gateway, UUID life, long id, long index, long round) {}
+    private record Waiting(String gateway, UUID gatewayId, long id, long index, long round) {}
 
     private Deque<Waiting> waiting = new ArrayDeque<>();
 
@@ -27,15 +27,15 @@ final class ReadIndexQueue {
     }
 
     /** Queues a read for this round, which has not started yet. */
-    void add(String gateway, UUID life, long id, long index, long round) {
-        waiting.add(new Waiting(gateway, life, id, index, round));
+    void add(String gateway, UUID gatewayId, long id, long index, long round) {
+        waiting.add(new Waiting(gateway, gatewayId, id, index, round));
     }
 
     /** A majority has answered this round or a later one. The queue is ordered by round. */
     void confirmed(long round, ElectionState state) {
         while (!waiting.isEmpty() && waiting.peek().round() <= round) {
             Waiting read = waiting.remove();
-            ready(state, read.gateway(), read.life(), read.id(), read.index());
+            ready(state, read.gateway(), read.gatewayId(), read.id(), read.index());
         }
     }
 
@@ -43,7 +43,7 @@ final class ReadIndexQueue {
     void waitFor(long round) {
         Deque<Waiting> moved = new ArrayDeque<>(waiting.size());
         for (Waiting read : waiting) {
-            moved.add(new Waiting(read.gateway(), read.life(), read.id(), read.index(), round));
+            moved.add(new Waiting(read.gateway(), read.gatewayId(), read.id(), read.index(), round));
         }
         waiting = moved;
     }
@@ -51,21 +51,21 @@ final class ReadIndexQueue {
     /** Refuses all reads after leadership is lost. */
     void refuseAll(ElectionState state) {
         waiting.forEach(
-                read -> refuse(state, read.gateway(), read.life(), read.id(), ClientRpc.Refusal.NOT_LEADER, null));
+                read -> refuse(state, read.gateway(), read.gatewayId(), read.id(), ClientRpc.Refusal.NOT_LEADER, null));
         waiting.clear();
     }
 
-    static void ready(ElectionState state, String gateway, UUID life, long id, long index) {
-        state.emit(new Effect.Answer(gateway, new ClientRpc.ReadReady(life, id, index)));
+    static void ready(ElectionState state, String gateway, UUID gatewayId, long id, long index) {
+        state.emit(new Effect.Answer(gateway, new ClientRpc.ReadReady(gatewayId, id, index)));
     }
 
     static void refuse(
             ElectionState state,
             String gateway,
-            UUID life,
+            UUID gatewayId,
             long id,
             ClientRpc.Refusal refusal,
             @Nullable String leader) {
-        state.emit(new Effect.Answer(gateway, new ClientRpc.ReadRefused(life, id, refusal, leader)));
+        state.emit(new Effect.Answer(gateway, new ClientRpc.ReadRefused(gatewayId, id, refusal, leader)));
     }
 }

@@ -1,7 +1,6 @@
 package io.murmuration.core.election;
 
 import io.murmuration.core.model.ClientRpc;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.ForkDetected;
@@ -9,6 +8,7 @@ import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -84,17 +84,17 @@ final class RoleTransitions {
         }
     }
 
-    void confirmRead(String gateway, UUID life, long id, long index, long term, long now) {
+    void confirmRead(String gateway, UUID gatewayId, long id, long index, long term, long now) {
         if (leadership != null && term == state.term()) {
-            leadership.confirm(gateway, life, id, index, now);
+            leadership.confirm(gateway, gatewayId, id, index, now);
         } else {
-            ReadIndexQueue.refuse(state, gateway, life, id, ClientRpc.Refusal.NOT_LEADER, leaderTracker.leader());
+            ReadIndexQueue.refuse(state, gateway, gatewayId, id, ClientRpc.Refusal.NOT_LEADER, leaderTracker.leader());
         }
     }
 
-    void handOver(long term, HandOverStep step, long now) {
+    void transferStep(long term, HandOverStep step, long now) {
         if (leadership != null && term == state.term()) {
-            leadership.handOver(step, now);
+            leadership.transferStep(step, now);
         }
     }
 
@@ -136,9 +136,9 @@ final class RoleTransitions {
     }
 
     /** Log or Machine has answered a health probe. */
-    void pulsed(long now) {
+    void healthReported(long now) {
         if (leadership != null) {
-            leadership.pulsed(now);
+            leadership.healthReported(now);
         }
     }
 
@@ -216,10 +216,10 @@ final class RoleTransitions {
             state.reply(from, leaderTracker.replyTo(new ElectionRpc.Heartbeat(heartbeat.term(), 0), now));
             return;
         }
-        leaderTracker.doze(from, heartbeat, now);
+        leaderTracker.quiesce(from, heartbeat, now);
         hear(from.node(), now);
         leaderTracker.answer(from, heartbeat, now);
-        state.askPulses(now);
+        state.probeHealth(now);
     }
 
     private void heartbeatReply(Peer from, ElectionRpc.HeartbeatReply reply, long now) {

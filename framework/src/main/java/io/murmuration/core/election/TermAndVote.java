@@ -1,9 +1,9 @@
 package io.murmuration.core.election;
 
 import io.murmuration.core.model.Ballot;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.InvariantViolation;
-import io.murmuration.core.model.LostPatience;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.LocalTimeoutException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -123,8 +123,9 @@ final class TermAndVote {
         if (Deadline.missed(timeoutAt(), now, slack)) {
             pending.replaceAll(write -> new Pending(write.sequence(), now));
         } else if (Deadline.due(timeoutAt(), now)) {
-            throw new LostPatience("The term and vote " + current + " are not durable 60 s after they were submitted"
-                    + " to the Store; the replica stops. Check this node's disk.");
+            throw new LocalTimeoutException(
+                    "The term and vote " + current + " are not durable 60 s after they were submitted"
+                            + " to the Store; the replica stops. Check this node's disk.");
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc.Control;
-import io.murmuration.core.model.ClientRpc.Ruled;
+import io.murmuration.core.model.ClientRpc.ControlReply;
 import io.murmuration.core.model.OrderId;
-import io.murmuration.core.model.Ruling;
 import io.murmuration.core.model.Ticket;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdminRequestDeduplicator {
     /** The maximum number of remembered requests. The oldest is evicted first. */
-    static final int ORDERS_MAX = 128;
+    static final int ADMIN_REQUESTS_MAX = 128;
 
     private final LogState state;
     private final long term;
     private final Map<OrderId, Known> known = new LinkedHashMap<>();
     private long tickets;
 
-    private record Known(Ticket ticket, @Nullable Ruling ruling) {}
+    private record Known(Ticket ticket, @Nullable AdminResponse response) {}
 
     AdminRequestDeduplicator(LogState state, long term) {
         this.state = state;
@@ -36,33 +36,33 @@ final class AdminRequestDeduplicator {
         Known seen = known.get(order);
         if (seen == null || !seen.ticket().equals(message.ticket())) {
             Ticket ticket = seen == null ? new Ticket(term, ++tickets) : seen.ticket();
-            remember(order, new Known(ticket, seen == null ? null : seen.ruling()));
-            send(node, order, new Ruling.StillWanted(ticket));
+            remember(order, new Known(ticket, seen == null ? null : seen.response()));
+            send(node, order, new AdminResponse.TicketIssued(ticket));
             return false;
         }
-        if (seen.ruling() != null) {
-            send(node, order, seen.ruling());
+        if (seen.response() != null) {
+            send(node, order, seen.response());
             return false;
         }
         return true;
     }
 
     /** Sends the result of an admitted request, and remembers it if it is final. */
-    void rule(String node, OrderId order, Ruling ruling) {
+    void rule(String node, OrderId order, AdminResponse response) {
         Known seen = known.get(order);
-        if (seen != null && !(ruling instanceof Ruling.Underway)) {
-            known.put(order, new Known(seen.ticket(), ruling));
+        if (seen != null && !(response instanceof AdminResponse.InProgress)) {
+            known.put(order, new Known(seen.ticket(), response));
         }
-        send(node, order, ruling);
+        send(node, order, response);
     }
 
-    private void send(String node, OrderId order, Ruling ruling) {
-        state.emit(new Effect.Answer(node, new Ruled(order.life(), order.number(), ruling, term)));
+    private void send(String node, OrderId order, AdminResponse response) {
+        state.emit(new Effect.Answer(node, new ControlReply(order.life(), order.number(), response, term)));
     }
 
     private void remember(OrderId order, Known what) {
         known.put(order, what);
-        if (known.size() > ORDERS_MAX) {
+        if (known.size() > ADMIN_REQUESTS_MAX) {
             known.remove(known.keySet().iterator().next());
         }
     }

@@ -1,9 +1,9 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.OrderId;
-import io.murmuration.core.model.Ruling;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -50,7 +50,7 @@ final class AdminWaiters {
             waiting.entrySet().removeIf(each -> {
                 boolean named = members.orders().contains(each.getKey());
                 if (named) {
-                    deduplicator.rule(each.getValue(), each.getKey(), new Ruling.Settled(members.bare()));
+                    deduplicator.rule(each.getValue(), each.getKey(), new AdminResponse.Completed(members.bare()));
                 }
                 return named;
             });
@@ -58,8 +58,8 @@ final class AdminWaiters {
     }
 
     /** Sends the result to all waiting requests and removes them. */
-    void answerAll(Ruling ruling) {
-        waiting.forEach((order, node) -> deduplicator.rule(node, order, ruling));
+    void answerAll(AdminResponse response) {
+        waiting.forEach((order, node) -> deduplicator.rule(node, order, response));
         waiting.clear();
     }
 }

@@ -1,5 +1,6 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.ClientRpc.Open;
@@ -7,7 +8,6 @@ import io.murmuration.core.model.ClientRpc.Propose;
 import io.murmuration.core.model.ClientRpc.ReadIndex;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Ruling;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -21,32 +21,36 @@ final class ClientRedirect {
     private ClientRedirect() {}
 
     static void refuse(LogState state, @Nullable String leader, Peer from, Open message) {
-        refuse(state, leader, from, message.life(), message.batch(), List.of());
+        refuse(state, leader, from, message.gatewayId(), message.batch(), List.of());
     }
 
     static void refuse(LogState state, @Nullable String leader, Peer from, Propose message) {
-        List<Long> serials =
-                message.proposals().stream().map(ClientRpc.Proposal::serial).toList();
-        refuse(state, leader, from, message.life(), message.batch(), serials);
+        List<Long> sequences =
+                message.proposals().stream().map(ClientRpc.Proposal::sequence).toList();
+        refuse(state, leader, from, message.gatewayId(), message.batch(), sequences);
     }
 
     static void refuse(LogState state, @Nullable String leader, Peer from, ReadIndex message) {
         answer(
                 state,
                 from,
-                new ClientRpc.ReadRefused(message.life(), message.id(), Refusal.NOT_LEADER, hint(state, leader)));
+                new ClientRpc.ReadRefused(message.gatewayId(), message.id(), Refusal.NOT_LEADER, hint(state, leader)));
     }
 
     static void refuse(LogState state, @Nullable String leader, Peer from, Control message) {
         answer(
                 state,
                 from,
-                new ClientRpc.Ruled(message.life(), message.id(), new Ruling.NotLeader(hint(state, leader)), 0));
+                new ClientRpc.ControlReply(
+                        message.gatewayId(), message.id(), new AdminResponse.NotLeader(hint(state, leader)), 0));
     }
 
     private static void refuse(
-            LogState state, @Nullable String leader, Peer from, UUID life, long batch, List<Long> serials) {
-        answer(state, from, new ClientRpc.Refused(life, batch, serials, Refusal.NOT_LEADER, hint(state, leader), true));
+            LogState state, @Nullable String leader, Peer from, UUID gatewayId, long batch, List<Long> sequences) {
+        answer(
+                state,
+                from,
+                new ClientRpc.Refused(gatewayId, batch, sequences, Refusal.NOT_LEADER, hint(state, leader), true));
     }
 
     private static @Nullable String hint(LogState state, @Nullable String leader) {

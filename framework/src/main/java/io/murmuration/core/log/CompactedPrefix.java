@@ -31,9 +31,9 @@ final class CompactedPrefix {
     private boolean stateless;
     private @Nullable Held held;
     /** A received snapshot that waits for the fence. */
-    private @Nullable Coming early;
+    private @Nullable IncomingSnapshot early;
 
-    private @Nullable Coming installing;
+    private @Nullable IncomingSnapshot installing;
     private long installingSequence;
     /** The index of the last snapshot sent to the Machine. */
     private long restoring;
@@ -44,7 +44,7 @@ final class CompactedPrefix {
     private long covered;
 
     /** A snapshot from another node that is durable on this one. */
-    private record Coming(EntryId last, Members members, Object image) {}
+    private record IncomingSnapshot(EntryId last, Members members, Object image) {}
 
     CompactedPrefix(LogState state, @Nullable UUID group) {
         this.state = state;
@@ -122,10 +122,10 @@ final class CompactedPrefix {
 
     /** Installs a durable snapshot from another node. The Machine gets {@code image} once the log is based on it. */
     void install(EntryId last, Members members, Object image, long fence, boolean leads, long now) {
-        Coming coming = new Coming(last, members, image);
+        IncomingSnapshot incoming = new IncomingSnapshot(last, members, image);
         if (last.term() > fence) {
             // F1: accept nothing from a term before the term and vote are durable.
-            early = coming;
+            early = incoming;
             state.emit(new Effect.TermSeen(last.term()));
             return;
         }
@@ -133,7 +133,7 @@ final class CompactedPrefix {
         if (installing != null || (last.index() > state.commit() ? leads : !restores(last))) {
             state.emit(new Effect.Unneeded(last.index()));
         } else if (last.index() > state.commit()) {
-            replace(coming, now);
+            replace(incoming, now);
         } else {
             stateless = false;
             restoring = last.index();
@@ -144,7 +144,7 @@ final class CompactedPrefix {
 
     /** Installs a waiting snapshot if the fence has reached its term. */
     void fenced(long fence, boolean leads, long now) {
-        Coming waiting = early;
+        IncomingSnapshot waiting = early;
         if (waiting != null && waiting.last().term() <= fence) {
             install(waiting.last(), waiting.members(), waiting.image(), fence, leads, now);
         }
@@ -157,12 +157,12 @@ final class CompactedPrefix {
             covering = 0;
             cover(index);
         }
-        Coming coming = installing;
-        if (coming != null && sequence >= installingSequence) {
+        IncomingSnapshot incoming = installing;
+        if (incoming != null && sequence >= installingSequence) {
             installing = null;
             stateless = false;
-            state.emit(new Effect.Restore(coming.last().index(), coming.image()));
-            cover(coming.last().index());
+            state.emit(new Effect.Restore(incoming.last().index(), incoming.image()));
+            cover(incoming.last().index());
         }
     }
 
@@ -178,14 +178,14 @@ final class CompactedPrefix {
         return true;
     }
 
-    private void replace(Coming coming, long now) {
-        boolean follows = state.tail().holds(coming.last());
+    private void replace(IncomingSnapshot incoming, long now) {
+        boolean follows = state.tail().holds(incoming.last());
         EntryId end = state.tail().last();
-        EntryId kept = follows && end.index() > coming.last().index() ? end : null;
-        SnapshotInstalled record = new SnapshotInstalled(base(coming.last(), coming.members()), kept);
-        installingSequence = state.install(coming.last(), coming.members(), kept, now);
-        installing = coming;
-        restoring = coming.last().index();
+        EntryId kept = follows && end.index() > incoming.last().index() ? end : null;
+        SnapshotInstalled record = new SnapshotInstalled(base(incoming.last(), incoming.members()), kept);
+        installingSequence = state.install(incoming.last(), incoming.members(), kept, now);
+        installing = incoming;
+        restoring = incoming.last().index();
         state.emit(new Effect.Write(installingSequence, record, state.metadata().beforeBase()));
     }
 

@@ -1,8 +1,8 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.LostPatience;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.LocalTimeoutException;
 import java.util.ArrayDeque;
 
 /**
@@ -107,7 +107,7 @@ final class DurabilityTracker {
             // The whole process was paused and the reply may be in the mailbox, so restart the timeouts.
             pending.forEach(write -> write.since = now);
         } else {
-            throw new LostPatience("The Store has not answered write " + oldest.sequence
+            throw new LocalTimeoutException("The Store has not answered write " + oldest.sequence
                     + " for 60 s, so the replica restarts. Check this node's disk.");
         }
     }

@@ -177,7 +177,7 @@ public sealed interface Effect {
 
         @Override
         public void to(Port port) {
-            port.logPulse(this);
+            port.logHealth(this);
         }
     }
 
@@ -190,7 +190,7 @@ public sealed interface Effect {
     record HandOver(long term, HandOverStep step) implements Effect {
         @Override
         public void to(Port port) {
-            port.handOver(this);
+            port.transferStep(this);
         }
     }
 
@@ -344,7 +344,7 @@ public sealed interface Effect {
      * @param node the node's name
      * @param message the message
      */
-    record Describe(String node, FoundingRpc.Leads message) implements Effect {
+    record Describe(String node, FoundingRpc.LeaderAnnouncement message) implements Effect {
         @Override
         public void to(Port port) {
             port.describe(this);

@@ -1,9 +1,9 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Deadline;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Epoch;
@@ -12,6 +11,7 @@ import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Distrusted;
 import io.murmuration.core.model.LogRpc.SnapshotOffer;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -118,7 +118,7 @@ final class Follower {
     }
 
     /** Handles a message from the leader other than AppendEntries. */
-    void told(Peer from, LogRpc message, long now) {
+    void receiveFromLeader(Peer from, LogRpc message, long now) {
         if (message instanceof LogRpc.LineageIs lineage) {
             state.forks().received(from, lineage);
         }

@@ -6,16 +6,17 @@ import io.murmuration.core.model.Peer;
  * A point-in-time view of what the leader's Log knows about another member. Times are in nanoseconds.
  *
  * @param peer the member
- * @param feeding its replication state
+ * @param replicationState its replication state
  * @param match its durable match index
  * @param answered whether it has replied to this leader
  * @param silence the time since its Log last replied; an idle follower is contacted only every 2 T; 0 while the group
  *     is quiescent
  * @param stillness how long it has made no progress since it fell behind
  */
-public record FollowerView(Peer peer, Feeding feeding, long match, boolean answered, long silence, long stillness) {
+public record FollowerView(
+        Peer peer, ReplicationState replicationState, long match, boolean answered, long silence, long stillness) {
     /** A member's replication state. */
-    public enum Feeding {
+    public enum ReplicationState {
         /** The leader is probing where the logs diverge. */
         PROBED,
         /** It is receiving entries. */
@@ -32,25 +33,25 @@ public record FollowerView(Peer peer, Feeding feeding, long match, boolean answe
 
     /** {@return the index up to which it counts toward the quorum} */
     public long counted() {
-        return feeding == Feeding.DAMAGED ? 0 : match;
+        return replicationState == ReplicationState.DAMAGED ? 0 : match;
     }
 
     static FollowerView of(Progress progress, long silence, long now) {
         return new FollowerView(
                 progress.peer(),
-                feeding(progress),
+                replicationState(progress),
                 progress.match(),
                 progress.answered(),
                 silence,
                 progress.stillness(now));
     }
 
-    private static Feeding feeding(Progress progress) {
+    private static ReplicationState replicationState(Progress progress) {
         return switch (progress.state()) {
-            case DAMAGED -> Feeding.DAMAGED;
-            case SNAPSHOTTING -> progress.pulls() ? Feeding.PULLS : Feeding.OFFERED;
-            case PROBING -> progress.lacks() ? Feeding.LACKS : Feeding.PROBED;
-            case REPLICATING -> Feeding.FED;
+            case DAMAGED -> ReplicationState.DAMAGED;
+            case SNAPSHOTTING -> progress.pulls() ? ReplicationState.PULLS : ReplicationState.OFFERED;
+            case PROBING -> progress.lacks() ? ReplicationState.LACKS : ReplicationState.PROBED;
+            case REPLICATING -> ReplicationState.FED;
         };
     }
 }

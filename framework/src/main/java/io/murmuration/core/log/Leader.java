@@ -1,5 +1,7 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Proposal;
@@ -8,7 +10,6 @@ import io.murmuration.core.model.ClientRpc.ReadIndex;
 import io.murmuration.core.model.ClientRpc.ReadRefused;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Refused;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
@@ -24,13 +25,12 @@ import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.LogRpc.Mismatched;
 import io.murmuration.core.model.LogRpc.TypesKnown;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Payload.MembersSet;
 import io.murmuration.core.model.Payload.NoOp;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
-import io.murmuration.core.model.Ruling;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +88,7 @@ final class Leader {
     /** Whether the group is new: it has never accepted a command. */
     private boolean beforeFirstCommand;
 
-    private record Read(String asker, ReadIndex message) {}
+    private record Read(String client, ReadIndex message) {}
 
     /** Starts the term by appending a no-op, which also commits the entries of earlier terms (§8). */
     Leader(LogState state, Proposals proposals, long term, Moment at) {
@@ -146,9 +146,9 @@ final class Leader {
         boolean early = awaitsActivation(proposed, at.nanos());
         Propose message = early ? proposed : known(node, proposed, at.nanos());
         if (early || overloaded(Proposals.size(message), at)) {
-            List<Long> serials = new ArrayList<>(message.proposals().size());
-            message.proposals().forEach(proposal -> serials.add(proposal.serial()));
-            refuse(node, new Refused(message.life(), message.batch(), serials, Refusal.OVERLOADED, own(), true));
+            List<Long> sequences = new ArrayList<>(message.proposals().size());
+            message.proposals().forEach(proposal -> sequences.add(proposal.sequence()));
+            refuse(node, new Refused(message.gatewayId(), message.batch(), sequences, Refusal.OVERLOADED, own(), true));
             return;
         }
         beforeFirstCommand &= message.proposals().isEmpty();
@@ -194,17 +194,17 @@ final class Leader {
             Encoded command = each.command();
             if (!isActive(command)
                     || (Intervention.of(command) == null && !isDecodable(KeyedCommand.commandOf(command), now))) {
-                unknown.add(each.serial());
+                unknown.add(each.sequence());
             }
         }
         if (unknown.isEmpty()) {
             return message;
         }
-        refuse(node, new Refused(message.life(), message.batch(), unknown, Refusal.UNKNOWN_TYPE, own(), true));
+        refuse(node, new Refused(message.gatewayId(), message.batch(), unknown, Refusal.UNKNOWN_TYPE, own(), true));
         List<Proposal> known = message.proposals().stream()
-                .filter(each -> !unknown.contains(each.serial()))
+                .filter(each -> !unknown.contains(each.sequence()))
                 .toList();
-        return new Propose(message.life(), message.batch(), message.session(), message.lowest(), known);
+        return new Propose(message.gatewayId(), message.batch(), message.session(), message.lowest(), known);
     }
 
     /** Queues the entries that the Machine requests, and returns the others to it. */
@@ -240,7 +240,7 @@ final class Leader {
 
     void open(String node, Open message, Moment at) {
         if (overloaded(Proposals.OPEN_BYTES, at)) {
-            refuse(node, new Refused(message.life(), message.batch(), List.of(), Refusal.OVERLOADED, own(), true));
+            refuse(node, new Refused(message.gatewayId(), message.batch(), List.of(), Refusal.OVERLOADED, own(), true));
             return;
         }
         proposals.add(node, message, at.millis());
@@ -259,8 +259,8 @@ final class Leader {
             return;
         }
         if (reads.size() == READS_MAX) {
-            state.emit(
-                    new Effect.Answer(node, new ReadRefused(message.life(), message.id(), Refusal.OVERLOADED, own())));
+            state.emit(new Effect.Answer(
+                    node, new ReadRefused(message.gatewayId(), message.id(), Refusal.OVERLOADED, own())));
             return;
         }
         reads.add(new Read(node, message));
@@ -272,33 +272,35 @@ final class Leader {
             return;
         }
         clocks = at;
-        Ruling settled = coordinator.settled(message);
-        if (message.order() instanceof Order.DeleteGroup || state.members().deleted()) {
+        AdminResponse settled = coordinator.settled(message);
+        if (message.adminRequest() instanceof AdminRequest.DeleteGroup
+                || state.members().deleted()) {
             deduplicator.rule(node, message.which(), delete(at.nanos()));
         } else if (settled != null) {
             deduplicator.rule(node, message.which(), settled);
-        } else if (!(message.order() instanceof Order.HandOver order)) {
+        } else if (!(message.adminRequest() instanceof AdminRequest.TransferLeadership adminRequest)) {
             coordinator.order(node, message, at.nanos());
-        } else if (own().equals(order.to()) && transfer.stays()) {
+        } else if (own().equals(adminRequest.to()) && transfer.stays()) {
             coordinator.stay(node, message, at.nanos());
         } else {
-            transfer.ordered(node, message, order, at.nanos());
+            transfer.ordered(node, message, adminRequest, at.nanos());
         }
     }
 
     /** No final result is sent: the client's own replica learns of the deletion like every other. */
-    private Ruling delete(long now) {
+    private AdminResponse delete(long now) {
         if (!state.hasLineage()) {
-            return new Ruling.Declined("A group can be deleted once feature level " + FeatureLevel.LINEAGE
+            return new AdminResponse.Declined("A group can be deleted once feature level " + FeatureLevel.LINEAGE
                     + " is active. Upgrade all members, and start or replace those that are missing.");
         }
         if (!state.members().deleted()) {
             if (!coordinator.isIdle() || transfer.holdsBack()) {
-                return new Ruling.Underway("The deletion is waiting for a membership change or a leadership transfer.");
+                return new AdminResponse.InProgress(
+                        "The deletion is waiting for a membership change or a leadership transfer.");
             }
             appendMembers(state.members().asDeleted(), now);
         }
-        return new Ruling.Underway("The group's deletion is waiting for a quorum.");
+        return new AdminResponse.InProgress("The group's deletion is waiting for a quorum.");
     }
 
     /** Tells a node that is not a member who the members are, if a quorum is known to follow this leader. */
@@ -310,7 +312,7 @@ final class Leader {
             EntryId commit = state.tail().id(state.commit());
             state.emit(new Effect.Describe(
                     to.node(),
-                    new FoundingRpc.Leads(
+                    new FoundingRpc.LeaderAnnouncement(
                             group, members.bare(), commit, state.forks().lineage())));
         }
     }
@@ -322,8 +324,8 @@ final class Leader {
     }
 
     /** Records that a node belongs to another group of this name. */
-    void strays(String node, UUID group) {
-        coordinator.strays(node, group);
+    void foreignNode(String node, UUID group) {
+        coordinator.foreignNode(node, group);
     }
 
     /** Describes the membership change in progress and what it waits for; null if there is none. */
@@ -333,7 +335,7 @@ final class Leader {
     }
 
     /** Handles a leadership transfer step from Election. */
-    void handOver(HandOverStep step, long now) {
+    void transferStep(HandOverStep step, long now) {
         transfer.step(step, now);
     }
 
@@ -426,16 +428,16 @@ final class Leader {
         return replication.pin(now);
     }
 
-    void doze(boolean dozes, long now) {
-        quiescent = dozes;
-        replication.doze(dozes, now);
+    void quiesce(boolean quiesce, long now) {
+        quiescent = quiesce;
+        replication.quiesce(quiesce, now);
     }
 
     /** Notifies Election of the first new entry, because it rarely probes the Log while the group is quiescent. */
     private void leaveQuiescence() {
         if (quiescent) {
             quiescent = false;
-            state.pulse();
+            state.reportHealth();
         }
     }
 
@@ -468,8 +470,8 @@ final class Leader {
         proposals.stepDown(state, successor);
         for (Read read : reads) {
             state.emit(new Effect.Answer(
-                    read.asker(),
-                    new ReadRefused(read.message().life(), read.message().id(), Refusal.NOT_LEADER, successor)));
+                    read.client(),
+                    new ReadRefused(read.message().gatewayId(), read.message().id(), Refusal.NOT_LEADER, successor)));
         }
         reads.clear();
     }
@@ -507,7 +509,7 @@ final class Leader {
             if (before < noOp) {
                 state.startup().level(commit);
                 reads.forEach(this::confirm);
-                reads.forEach(read -> replication.hurryNews(read.asker(), now));
+                reads.forEach(read -> replication.hurryNews(read.client(), now));
                 reads.clear();
             }
         }
@@ -554,7 +556,7 @@ final class Leader {
 
     private void confirm(Read read) {
         ReadIndex message = read.message();
-        state.emit(new Effect.ConfirmRead(read.asker(), message.life(), message.id(), state.commit(), term));
+        state.emit(new Effect.ConfirmRead(read.client(), message.gatewayId(), message.id(), state.commit(), term));
     }
 
     private void askForFlush() {

@@ -1,12 +1,12 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc.Control;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Ruling;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,17 +62,17 @@ final class LeadershipTransfer {
     }
 
     /** Handles an admin request to transfer leadership. */
-    void ordered(String node, Control message, Order.HandOver order, long now) {
+    void ordered(String node, Control message, AdminRequest.TransferLeadership adminRequest, long now) {
         Waiter waiter = new Waiter(node, message);
-        String to = order.to();
+        String to = adminRequest.to();
         if (phase != Phase.IDLE) {
             join(waiter, to);
         } else if (to != null && voter(to) == null) {
-            rule(waiter, new Ruling.Declined(noVoter(to)));
+            rule(waiter, new AdminResponse.Declined(noVoter(to)));
         } else {
             waiters.add(waiter);
             ask(to, now);
-            rule(waiter, new Ruling.Underway("The leader is choosing a successor."));
+            rule(waiter, new AdminResponse.InProgress("The leader is choosing a successor."));
         }
     }
 
@@ -93,7 +93,7 @@ final class LeadershipTransfer {
         if (step instanceof HandOverStep.Chosen chosen) {
             chosen(chosen.to(), now);
         } else if (step instanceof HandOverStep.Nobody nobody && phase == Phase.ASKING) {
-            end(new Ruling.Declined(nobody.why()), false);
+            end(new AdminResponse.Declined(nobody.why()), false);
         }
     }
 
@@ -127,7 +127,7 @@ final class LeadershipTransfer {
             return false;
         }
         boolean held = holdsBack();
-        end(new Ruling.Declined(tooLate()), true);
+        end(new AdminResponse.Declined(tooLate()), true);
         return held;
     }
 
@@ -154,14 +154,15 @@ final class LeadershipTransfer {
             Members members = state.members().bare();
             waiters.stream()
                     .filter(LeadershipTransfer::namesNoTarget)
-                    .forEach(waiter -> rule(waiter, new Ruling.Settled(members)));
+                    .forEach(waiter -> rule(waiter, new AdminResponse.Completed(members)));
         }
         waiters.clear();
         phase = Phase.IDLE;
     }
 
     private static boolean namesNoTarget(Waiter waiter) {
-        return waiter.message().order() instanceof Order.HandOver order && order.to() == null;
+        return waiter.message().adminRequest() instanceof AdminRequest.TransferLeadership adminRequest
+                && adminRequest.to() == null;
     }
 
     private void join(Waiter waiter, @Nullable String to) {
@@ -170,7 +171,7 @@ final class LeadershipTransfer {
         if (to != null && !to.equals(whom)) {
             rule(
                     waiter,
-                    new Ruling.Declined("A leadership transfer to "
+                    new AdminResponse.Declined("A leadership transfer to "
                             + (whom == null ? "the best-suited voter" : whom) + " is already in progress. Retry when"
                             + " it has finished."));
             return;
@@ -181,7 +182,7 @@ final class LeadershipTransfer {
         if (waiters.size() < WAITERS_MAX && !known) {
             waiters.add(waiter);
         }
-        rule(waiter, new Ruling.Underway(how()));
+        rule(waiter, new AdminResponse.InProgress(how()));
     }
 
     private String how() {
@@ -223,18 +224,18 @@ final class LeadershipTransfer {
         Progress progress = replication.progress(to);
         if (progress == null || progress.state() == Progress.State.DAMAGED) {
             end(
-                    new Ruling.Declined(
+                    new AdminResponse.Declined(
                             to.node() + " is not receiving the log, so it cannot become leader. Choose another node."),
                     true);
         } else if (progress.state() != Progress.State.REPLICATING) {
             // Keep no state: the client repeats the request, and by then the target may be close enough.
             end(
-                    new Ruling.Underway(to.node() + " lacks the entries after index " + progress.match() + " and is"
-                            + " catching up. The transfer starts when it is near the end of the log."),
+                    new AdminResponse.InProgress(to.node() + " lacks the entries after index " + progress.match()
+                            + " and is" + " catching up. The transfer starts when it is near the end of the log."),
                     true);
         } else if (behind(progress) > BEHIND_BYTES_MAX) {
             end(
-                    new Ruling.Underway(to.node() + " is "
+                    new AdminResponse.InProgress(to.node() + " is "
                             + (state.tail().lastIndex() - progress.match())
                             + " entries behind. The transfer starts when it is near the end of the log."),
                     true);
@@ -277,8 +278,8 @@ final class LeadershipTransfer {
                 + ", or add it to the members first.";
     }
 
-    private void end(Ruling ruling, boolean tellElection) {
-        waiters.forEach(waiter -> rule(waiter, ruling));
+    private void end(AdminResponse response, boolean tellElection) {
+        waiters.forEach(waiter -> rule(waiter, response));
         waiters.clear();
         phase = Phase.IDLE;
         target = null;
@@ -288,7 +289,7 @@ final class LeadershipTransfer {
         }
     }
 
-    private void rule(Waiter waiter, Ruling ruling) {
-        deduplicator.rule(waiter.node(), waiter.message().which(), ruling);
+    private void rule(Waiter waiter, AdminResponse response) {
+        deduplicator.rule(waiter.node(), waiter.message().which(), response);
     }
 }

@@ -1,6 +1,6 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.time.Deadline;
 
 /**
  * Shrinks this log when the node is short of memory, because many groups can exhaust it although each stays within its

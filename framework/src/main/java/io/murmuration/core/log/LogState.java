@@ -180,7 +180,7 @@ final class LogState {
     }
 
     /** Reports the Log's position to Election, as a sign of health. */
-    void pulse() {
+    void reportHealth() {
         boolean writing = !durability.isIdle() || tail.last().index() > durability.durable();
         emit(new Effect.LogPulse(tail.last(), commit, durability.durable(), durability.answered(), writing));
     }

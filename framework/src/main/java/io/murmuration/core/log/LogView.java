@@ -49,7 +49,7 @@ public record LogView(
      *
      * @param waits the first entry that must reach a majority for the commit index to advance, or null
      * @param change the membership change in progress and what it waits for, or null
-     * @param handOver the progress of a leadership transfer, or null
+     * @param transfer the progress of a leadership transfer, or null
      * @param refused the time since the last overload refusal, in nanoseconds; negative if there was none
      * @param followers the other members
      * @param holdingBack the members that do not allow the next feature level, or have not announced it
@@ -59,7 +59,7 @@ public record LogView(
     public record Leading(
             @Nullable EntryId waits,
             @Nullable String change,
-            @Nullable String handOver,
+            @Nullable String transfer,
             long refused,
             List<FollowerView> followers,
             List<String> holdingBack,

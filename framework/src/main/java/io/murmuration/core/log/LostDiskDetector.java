@@ -1,8 +1,8 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Deadline;
 import java.util.Optional;
 
 /**

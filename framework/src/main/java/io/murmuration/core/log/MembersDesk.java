@@ -54,10 +54,10 @@ public final class MembersDesk {
      * @param node the node's name
      * @param group the other group
      */
-    public void strays(String node, UUID group) {
+    public void foreignNode(String node, UUID group) {
         Leader leading = leader.get();
         if (leading != null) {
-            leading.strays(node, group);
+            leading.foreignNode(node, group);
         }
     }
 
@@ -120,7 +120,7 @@ public final class MembersDesk {
      * @return the effects to perform
      * @throws io.murmuration.core.model.ForkDetected if that contradicts what is committed here
      */
-    public List<Effect> described(Peer from, FoundingRpc.Leads message) {
+    public List<Effect> described(Peer from, FoundingRpc.LeaderAnnouncement message) {
         state.forks().compare(from, message.lineage(), message.commit());
         // Otherwise the message is older than an entry that has added this node.
         boolean current = message.commit().index() >= state.membersIndex()

@@ -1,17 +1,17 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse;
+import io.murmuration.core.model.AdminResponse.Completed;
+import io.murmuration.core.model.AdminResponse.Declined;
+import io.murmuration.core.model.AdminResponse.InProgress;
 import io.murmuration.core.model.ClientRpc.Control;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Ruling;
-import io.murmuration.core.model.Ruling.Declined;
-import io.murmuration.core.model.Ruling.Settled;
-import io.murmuration.core.model.Ruling.Underway;
+import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -40,7 +40,7 @@ final class MembershipCoordinator {
     private final LogState state;
     private final Replication replication;
     private final Appender appender;
-    private final LongConsumer handOver;
+    private final LongConsumer transfer;
     private final Function<Peer, OptionalInt> versionOf;
     private final long term;
     private final long noOp;
@@ -67,7 +67,7 @@ final class MembershipCoordinator {
      * Creates the coordinator for one leadership.
      *
      * @param deduplicator admits every request before it is passed here
-     * @param handOver starts a leadership transfer without an admin request
+     * @param transfer starts a leadership transfer without an admin request
      * @param versionOf the machine version that a member has announced
      * @param noOp the first entry of the term
      */
@@ -76,14 +76,14 @@ final class MembershipCoordinator {
             Replication replication,
             AdminRequestDeduplicator deduplicator,
             Appender appender,
-            LongConsumer handOver,
+            LongConsumer transfer,
             Function<Peer, OptionalInt> versionOf,
             EntryId noOp,
             long now) {
         this.state = state;
         this.replication = replication;
         this.appender = appender;
-        this.handOver = handOver;
+        this.transfer = transfer;
         this.versionOf = versionOf;
         this.term = noOp.term();
         this.noOp = noOp.index();
@@ -100,66 +100,66 @@ final class MembershipCoordinator {
 
     /** Handles a membership request. */
     void order(String node, Control message, long now) {
-        Ruling ruling = rule(node, message, now);
-        if (ruling != null) {
-            deduplicator.rule(node, message.which(), ruling);
+        AdminResponse response = rule(node, message, now);
+        if (response != null) {
+            deduplicator.rule(node, message.which(), response);
         }
     }
 
     /** Handles a request to make this node the leader. It succeeds when an entry that lists it is committed. */
     void stay(String node, Control message, long now) {
-        Ruling ruling = unready(message);
-        if (ruling == null) {
+        AdminResponse response = unready(message);
+        if (response == null) {
             here.add(node, message);
             step(now);
-            ruling = here.waits(message.which()) ? new Underway(how()) : null;
+            response = here.waits(message.which()) ? new InProgress(how()) : null;
         }
-        if (ruling != null) {
-            deduplicator.rule(node, message.which(), ruling);
+        if (response != null) {
+            deduplicator.rule(node, message.which(), response);
         }
     }
 
     /** The reply to a request that the configuration already lists as settled; otherwise null. */
     @Nullable
-    Ruling settled(Control message) {
+    AdminResponse settled(Control message) {
         return state.members().orders().contains(message.which()) ? unready(message) : null;
     }
 
     /** The reply if the leader has not committed in this term, or the request is already listed; otherwise null. */
-    private @Nullable Ruling unready(Control message) {
+    private @Nullable AdminResponse unready(Control message) {
         if (state.commit() < noOp) {
-            return new Underway("The leader is waiting for the first commit of this term.");
+            return new InProgress("The leader is waiting for the first commit of this term.");
         }
         Members members = state.members();
         if (!members.orders().contains(message.which())) {
             return null;
         }
         // The request is done. A later change must not make it look undone.
-        return members.joint() || pending() ? new Underway(how()) : new Settled(members.bare());
+        return members.joint() || pending() ? new InProgress(how()) : new Completed(members.bare());
     }
 
     /** Starts or joins a change. Returns the reply, or null if the change has already sent one. */
-    private @Nullable Ruling rule(String node, Control message, long now) {
-        Ruling unready = unready(message);
+    private @Nullable AdminResponse rule(String node, Control message, long now) {
+        AdminResponse unready = unready(message);
         if (unready != null) {
             return unready;
         }
         PendingMembershipChange current = run;
         if (current == null && (pending() || unfinished)) {
-            return new Underway(
+            return new InProgress(
                     left
                             ? "The leader was removed and is transferring leadership."
                             : "Another change must finish first. " + how());
         }
         TargetConfiguration goal =
-                TargetConfiguration.of(message.order(), current == null ? state.members() : current.origin);
+                TargetConfiguration.of(message.adminRequest(), current == null ? state.members() : current.origin);
         if (goal == null) {
-            return new Declined(message.order() + " is not known to this version.");
+            return new Declined(message.adminRequest() + " is not known to this version.");
         }
         if (current != null && !current.goal.same(goal)) {
-            return another(current, message.order(), goal, now);
+            return another(current, message.adminRequest(), goal, now);
         }
-        String wrong = current == null ? goal.wrong(message.order()) : null;
+        String wrong = current == null ? goal.wrong(message.adminRequest()) : null;
         if (wrong != null) {
             return new Declined(wrong);
         }
@@ -167,20 +167,21 @@ final class MembershipCoordinator {
         if (current == null) {
             begin(goal, now);
         }
-        return run == null ? null : new Underway(how());
+        return run == null ? null : new InProgress(how());
     }
 
     /** Declines a second change, unless it removes a joining node that does not vote yet and so cancels the first. */
-    private Ruling another(PendingMembershipChange current, Order order, TargetConfiguration goal, long now) {
+    private AdminResponse another(
+            PendingMembershipChange current, AdminRequest adminRequest, TargetConfiguration goal, long now) {
         boolean decided = current.isDecided(state.members());
-        if (decided || !current.goal.isUndoneBy(order)) {
+        if (decided || !current.goal.isUndoneBy(adminRequest)) {
             return new Declined(current.goal.busy(decided));
         }
         if (!pending()) {
             current.withdraw(goal);
             step(now);
         }
-        return new Underway("The request to " + current.goal.what() + " is being canceled first.");
+        return new InProgress("The request to " + current.goal.what() + " is being canceled first.");
     }
 
     private void begin(TargetConfiguration goal, long now) {
@@ -205,9 +206,9 @@ final class MembershipCoordinator {
     }
 
     /** Records that a node belongs to another group of this name. */
-    void strays(String node, UUID group) {
+    void foreignNode(String node, UUID group) {
         if (run != null) {
-            run.strays.put(node, group);
+            run.foreignNodes.put(node, group);
         }
     }
 
@@ -276,7 +277,7 @@ final class MembershipCoordinator {
     /** Finishes a change that has reached its target. Requests that joined late need one more entry to list them. */
     private void settle(Members members, long now) {
         if (waiters.allIn(members)) {
-            end(new Settled(members.bare()));
+            end(new Completed(members.bare()));
         } else {
             set(members.noting(waiters.orders()), now);
         }
@@ -294,9 +295,9 @@ final class MembershipCoordinator {
         }
     }
 
-    private void end(Ruling ruling) {
+    private void end(AdminResponse response) {
         run = null;
-        waiters.answerAll(ruling);
+        waiters.answerAll(response);
     }
 
     /** Appends a configuration. It takes effect immediately (§6), so its own quorum commits it. */
@@ -318,7 +319,7 @@ final class MembershipCoordinator {
             left = true;
             leaveAt = now + LEAVE_TIMEOUTS * timeout();
             replication.tellAll(now);
-            handOver.accept(now);
+            transfer.accept(now);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -121,7 +121,7 @@ final class PackedEntries {
             Encoded encoded = command.command();
             content.putLong(entry.timeMillis())
                     .putLong(command.session())
-                    .putLong(command.serial())
+                    .putLong(command.sequence())
                     .putLong(command.lowest())
                     .putInt(encoded.serializer())
                     .putInt(number(encoded.manifest()))

@@ -1,11 +1,11 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.AdminRequest.ReplaceMember;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order.ReplaceMember;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Remedy;
+import io.murmuration.core.model.text.Remedy;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +27,7 @@ final class PendingMembershipChange {
     /** The joining nodes that have reported their incarnation, by name. */
     final TreeMap<String, Peer> met = new TreeMap<>();
     /** The group ids of nodes that belong to another group, by name. */
-    final TreeMap<String, UUID> strays = new TreeMap<>();
+    final TreeMap<String, UUID> foreignNodes = new TreeMap<>();
     /** Why the change has failed, or null. */
     @Nullable
     String failure;
@@ -75,9 +75,9 @@ final class PendingMembershipChange {
     /** Fails the change if the missing nodes have not answered within the timeout. */
     void checkTimeout(long limit, long now) {
         if (now - beganAt >= limit) {
-            String stray = stray();
-            failure = stray != null
-                    ? stray + " Then retry."
+            String foreignNode = foreignNode();
+            failure = foreignNode != null
+                    ? foreignNode + " Then retry."
                     : String.format(
                             Locale.ROOT,
                             "%s did not answer the request to join within %.1f s. Start this group there, check that"
@@ -88,11 +88,11 @@ final class PendingMembershipChange {
     }
 
     /** Describes a missing node that belongs to another group; null if there is none. */
-    private @Nullable String stray() {
+    private @Nullable String foreignNode() {
         return missing().stream()
-                .filter(strays::containsKey)
+                .filter(foreignNodes::containsKey)
                 .findFirst()
-                .map(node -> node + " belongs to another group of this name, " + strays.get(node)
+                .map(node -> node + " belongs to another group of this name, " + foreignNodes.get(node)
                         + ", probably because it bootstrapped its own." + Remedy.giveUp(node) + Remedy.thenAdd()
                         + " Its murmuration.members must name members of this group.")
                 .orElse(null);
@@ -190,9 +190,9 @@ final class PendingMembershipChange {
         if (failure != null) {
             return "The change is being aborted: " + failure;
         }
-        String stray = stray();
-        if (stray != null) {
-            return stray;
+        String foreignNode = foreignNode();
+        if (foreignNode != null) {
+            return foreignNode;
         }
         if (!missing().isEmpty()) {
             return "Waiting for a reply from " + TargetConfiguration.list(missing()) + ", which must start this group.";

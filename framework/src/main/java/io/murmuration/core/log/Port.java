@@ -63,14 +63,14 @@ public interface Port {
      *
      * @param effect the position
      */
-    void logPulse(Effect.LogPulse effect);
+    void logHealth(Effect.LogPulse effect);
 
     /**
      * Tells Election about a leadership transfer.
      *
      * @param effect the step
      */
-    void handOver(Effect.HandOver effect);
+    void transferStep(Effect.HandOver effect);
 
     /**
      * Passes entries to this node's Machine.

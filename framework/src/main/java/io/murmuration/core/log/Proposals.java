@@ -63,10 +63,10 @@ final class Proposals {
     /** One message of a Gateway. Its payloads follow each other in the queue. */
     private static final class Copy {
         final String node;
-        final UUID life;
+        final UUID gatewayId;
         final long batch;
         final long millis;
-        final List<Long> serials;
+        final List<Long> sequences;
         final List<Payload> payloads;
         int taken;
         /** Whether a dry run has included it, so that it must stay in the queue. */
@@ -74,16 +74,16 @@ final class Proposals {
         /** How many of its payloads are known to be committed. */
         int committed;
         /** No sequence number in this or an earlier uncommitted message of its Gateway is higher. */
-        long highestSerial;
+        long highestSequence;
         /** For each payload, the number of the message that it stands for; null until a retry replaces one. */
         private long @Nullable [] batches;
 
-        Copy(String node, UUID life, long batch, long millis, List<Long> serials, List<Payload> payloads) {
+        Copy(String node, UUID gatewayId, long batch, long millis, List<Long> sequences, List<Payload> payloads) {
             this.node = node;
-            this.life = life;
+            this.gatewayId = gatewayId;
             this.batch = batch;
             this.millis = millis;
-            this.serials = serials;
+            this.sequences = sequences;
             this.payloads = payloads;
         }
 
@@ -103,8 +103,8 @@ final class Proposals {
         }
 
         /** An {@link Open} has no sequence numbers. */
-        List<Long> serials(int from, int until) {
-            return serials.isEmpty() ? serials : serials.subList(from, until);
+        List<Long> sequences(int from, int until) {
+            return sequences.isEmpty() ? sequences : sequences.subList(from, until);
         }
     }
 
@@ -157,12 +157,12 @@ final class Proposals {
      * callers already have an outcome, so no refusal is sent.
      */
     void dropAbandoned(Propose message) {
-        ArrayDeque<Copy> copies = uncommitted.get(message.life());
-        if (copies == null || copies.element().highestSerial >= message.lowest()) {
+        ArrayDeque<Copy> copies = uncommitted.get(message.gatewayId());
+        if (copies == null || copies.element().highestSequence >= message.lowest()) {
             return;
         }
         Set<Copy> abandoned = copies.stream()
-                .filter(copy -> !copy.peeked && copy.taken == 0 && copy.highestSerial < message.lowest())
+                .filter(copy -> !copy.peeked && copy.taken == 0 && copy.highestSequence < message.lowest())
                 .collect(Collectors.toSet());
         if (abandoned.isEmpty()) {
             return;
@@ -171,32 +171,34 @@ final class Proposals {
         queue.removeAll(abandoned);
         copies.removeAll(abandoned);
         if (copies.isEmpty()) {
-            uncommitted.remove(message.life());
+            uncommitted.remove(message.gatewayId());
         }
     }
 
     void add(LogState state, String node, Propose message, long millis) {
-        ArrayDeque<Copy> earlier = uncommitted.get(message.life());
-        long highest = earlier == null ? 0 : earlier.getLast().highestSerial;
+        ArrayDeque<Copy> earlier = uncommitted.get(message.gatewayId());
+        long highest = earlier == null ? 0 : earlier.getLast().highestSequence;
         List<Proposal> fresh = message.proposals();
         // Sequence numbers ascend within a message, so the first one shows whether it can contain a retry.
-        if (earlier != null && !fresh.isEmpty() && fresh.get(0).serial() <= highest) {
+        if (earlier != null && !fresh.isEmpty() && fresh.get(0).sequence() <= highest) {
             fresh = mergeRetries(state, earlier, message);
         }
         if (fresh.isEmpty()) {
             return;
         }
-        List<Long> serials = new ArrayList<>(fresh.size());
+        List<Long> sequences = new ArrayList<>(fresh.size());
         List<Payload> payloads = new ArrayList<>(fresh.size());
         for (Proposal proposal : fresh) {
-            highest = Math.max(highest, proposal.serial());
-            serials.add(proposal.serial());
+            highest = Math.max(highest, proposal.sequence());
+            sequences.add(proposal.sequence());
             payloads.add(
-                    new Payload.Proposed(message.session(), proposal.serial(), message.lowest(), proposal.command()));
+                    new Payload.Proposed(message.session(), proposal.sequence(), message.lowest(), proposal.command()));
         }
-        Copy copy = new Copy(node, message.life(), message.batch(), millis, serials, payloads);
-        copy.highestSerial = highest;
-        uncommitted.computeIfAbsent(copy.life, life -> new ArrayDeque<>(2)).add(copy);
+        Copy copy = new Copy(node, message.gatewayId(), message.batch(), millis, sequences, payloads);
+        copy.highestSequence = highest;
+        uncommitted
+                .computeIfAbsent(copy.gatewayId, gatewayId -> new ArrayDeque<>(2))
+                .add(copy);
         enqueue(copy);
     }
 
@@ -206,27 +208,28 @@ final class Proposals {
      */
     private static List<Proposal> mergeRetries(LogState state, ArrayDeque<Copy> earlier, Propose message) {
         Map<Long, Proposal> fresh = new LinkedHashMap<>();
-        message.proposals().forEach(proposal -> fresh.put(proposal.serial(), proposal));
+        message.proposals().forEach(proposal -> fresh.put(proposal.sequence(), proposal));
         Map<Long, List<Long>> replaced = new TreeMap<>();
         for (Copy copy : earlier) {
-            for (int at = copy.committed; at < copy.serials.size(); at++) {
-                Long serial = copy.serials.get(at);
+            for (int at = copy.committed; at < copy.sequences.size(); at++) {
+                Long sequence = copy.sequences.get(at);
                 // The same message delivered twice replaces nothing.
-                if (fresh.remove(serial) != null && copy.batchAt(at) != message.batch()) {
+                if (fresh.remove(sequence) != null && copy.batchAt(at) != message.batch()) {
                     replaced.computeIfAbsent(copy.merge(at, message.batch()), batch -> new ArrayList<>())
-                            .add(serial);
+                            .add(sequence);
                 }
             }
         }
         String own = state.self().node();
-        replaced.forEach((batch, serials) -> state.emit(new Effect.Answer(
-                earlier.element().node, new Refused(message.life(), batch, serials, Refusal.OVERLOADED, own, true))));
+        replaced.forEach((batch, sequences) -> state.emit(new Effect.Answer(
+                earlier.element().node,
+                new Refused(message.gatewayId(), batch, sequences, Refusal.OVERLOADED, own, true))));
         return List.copyOf(fresh.values());
     }
 
     void add(String node, Open message, long millis) {
-        Payload open = new Payload.OpenSession(message.life(), node);
-        enqueue(new Copy(node, message.life(), message.batch(), millis, List.of(), List.of(open)));
+        Payload open = new Payload.OpenSession(message.gatewayId(), node);
+        enqueue(new Copy(node, message.gatewayId(), message.batch(), millis, List.of(), List.of(open)));
     }
 
     /** Queues entries that the Machine has requested. */
@@ -288,8 +291,8 @@ final class Proposals {
             appended.remove();
             Copy copy = next.copy();
             copy.committed = next.until();
-            if (copy.committed == copy.serials.size()) {
-                uncommitted.computeIfPresent(copy.life, (life, copies) -> {
+            if (copy.committed == copy.sequences.size()) {
+                uncommitted.computeIfPresent(copy.gatewayId, (gatewayId, copies) -> {
                     copies.remove();
                     return copies.isEmpty() ? null : copies;
                 });
@@ -372,8 +375,8 @@ final class Proposals {
         for (int end = from + 1; end <= until; end++) {
             long batch = copy.batchAt(start);
             if (end == until || copy.batchAt(end) != batch) {
-                ClientRpc refused =
-                        new Refused(copy.life, batch, copy.serials(start, end), Refusal.NOT_LEADER, leader, surely);
+                ClientRpc refused = new Refused(
+                        copy.gatewayId, batch, copy.sequences(start, end), Refusal.NOT_LEADER, leader, surely);
                 state.emit(new Effect.Answer(copy.node, refused));
                 start = end;
             }

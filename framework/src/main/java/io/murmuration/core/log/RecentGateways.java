@@ -16,13 +16,13 @@ final class RecentGateways {
     /** An address is needed only until its commands are applied, and each retry records it again. */
     static final int SESSIONS_MAX = 1_024;
 
-    private record Address(String node, UUID life) {}
+    private record Address(String node, UUID gatewayId) {}
 
     /** Least recently used first. */
     private final Map<Long, Address> bySession = new LinkedHashMap<>(4, 0.75f, true);
 
     void heard(String node, ClientRpc.Propose message) {
-        bySession.put(message.session(), new Address(node, message.life()));
+        bySession.put(message.session(), new Address(node, message.gatewayId()));
         if (bySession.size() > SESSIONS_MAX) {
             bySession.remove(bySession.keySet().iterator().next());
         }
@@ -32,6 +32,7 @@ final class RecentGateways {
         Address to = bySession.get(session);
         return to == null
                 ? List.of()
-                : List.of(new Effect.Answer(to.node(), new ClientRpc.Outcomes(to.life(), session, List.of(outcome))));
+                : List.of(new Effect.Answer(
+                        to.node(), new ClientRpc.Outcomes(to.gatewayId(), session, List.of(outcome))));
     }
 }

@@ -5,7 +5,6 @@ import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Propose;
 import io.murmuration.core.model.ClientRpc.ReadIndex;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -21,6 +20,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -233,7 +233,7 @@ public final class ReplicatedLog {
     /** Handles a leadership transfer step from Election. */
     public List<Effect> handOver(long term, HandOverStep step, long now) {
         if (leader != null && leader.term() == term) {
-            leader.handOver(step, now);
+            leader.transferStep(step, now);
         }
         return state.takeEffects();
     }
@@ -324,14 +324,14 @@ public final class ReplicatedLog {
 
     /** Answers Election's health probe. */
     public List<Effect> pulse() {
-        state.pulse();
+        state.reportHealth();
         return state.takeEffects();
     }
 
     /** Records whether the group is quiescent, in which case idle followers are sent nothing. */
-    public List<Effect> doze(boolean dozes, long now) {
+    public List<Effect> doze(boolean quiescent, long now) {
         if (leader != null) {
-            leader.doze(dozes, now);
+            leader.quiesce(quiescent, now);
         }
         return state.takeEffects();
     }
@@ -434,7 +434,7 @@ public final class ReplicatedLog {
 
     private void told(Peer from, LogRpc message, long now) {
         if (current(from, message)) {
-            follower.told(from, message, now);
+            follower.receiveFromLeader(from, message, now);
         }
     }
 

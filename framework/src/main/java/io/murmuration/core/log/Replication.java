@@ -1,6 +1,5 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Epoch;
@@ -13,6 +12,7 @@ import io.murmuration.core.model.LogRpc.SnapshotOffer;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.SnapshotRpc.Held;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -121,11 +121,11 @@ final class Replication {
     }
 
     /** Records whether the group is quiescent. */
-    void doze(boolean dozes, long now) {
+    void quiesce(boolean quiesce, long now) {
         if (quiescent) {
             followers.values().forEach(progress -> progress.resetSilence(now));
         }
-        quiescent = dozes;
+        quiescent = quiesce;
     }
 
     /**

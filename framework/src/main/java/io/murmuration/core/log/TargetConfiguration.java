@@ -1,11 +1,11 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminRequest.AddMembers;
+import io.murmuration.core.model.AdminRequest.RemoveMembers;
+import io.murmuration.core.model.AdminRequest.ReplaceMember;
+import io.murmuration.core.model.AdminRequest.SetMembers;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
-import io.murmuration.core.model.Order.AddMembers;
-import io.murmuration.core.model.Order.RemoveMembers;
-import io.murmuration.core.model.Order.ReplaceMember;
-import io.murmuration.core.model.Order.SetMembers;
 import io.murmuration.core.model.Peer;
 import java.util.Collection;
 import java.util.List;
@@ -26,31 +26,31 @@ record TargetConfiguration(
         String what, SortedSet<String> voters, SortedSet<String> joining, SortedSet<String> learners) {
     /** The target of a membership request, or null for another kind of request. */
     @Nullable
-    static TargetConfiguration of(Order order, Members origin) {
+    static TargetConfiguration of(AdminRequest adminRequest, Members origin) {
         SortedSet<String> voting = names(origin.voters());
         SortedSet<String> learning = names(origin.learners());
-        if (order instanceof AddMembers add) {
+        if (adminRequest instanceof AddMembers add) {
             return new TargetConfiguration(
                     "add " + list(add.nodes()),
                     union(voting, add.nodes()),
                     without(add.nodes(), voting),
                     without(learning, add.nodes()));
         }
-        if (order instanceof RemoveMembers remove) {
+        if (adminRequest instanceof RemoveMembers remove) {
             return new TargetConfiguration(
                     "remove " + list(remove.nodes()),
                     without(voting, remove.nodes()),
                     new TreeSet<>(),
                     without(learning, remove.nodes()));
         }
-        if (order instanceof SetMembers set) {
+        if (adminRequest instanceof SetMembers set) {
             return new TargetConfiguration(
                     "set the members to " + list(set.nodes()),
                     new TreeSet<>(set.nodes()),
                     without(set.nodes(), voting),
                     new TreeSet<>());
         }
-        if (order instanceof ReplaceMember replace) {
+        if (adminRequest instanceof ReplaceMember replace) {
             List<String> node = List.of(replace.node());
             return new TargetConfiguration(
                     "replace " + replace.node(), voting, new TreeSet<>(node), without(learning, node));
@@ -60,11 +60,11 @@ record TargetConfiguration(
 
     /** Why the request is invalid, or null. */
     @Nullable
-    String wrong(Order order) {
+    String wrong(AdminRequest adminRequest) {
         if (voters.isEmpty()) {
             return "The request would remove all voters. Keep at least one, or delete the group.";
         }
-        if (order instanceof ReplaceMember replace && !voters.contains(replace.node())) {
+        if (adminRequest instanceof ReplaceMember replace && !voters.contains(replace.node())) {
             return replace.node() + " is not a voter of this group, so there is nothing to replace; the voters are "
                     + list(voters) + ". Add it instead.";
         }
@@ -72,8 +72,8 @@ record TargetConfiguration(
     }
 
     /** Whether a request removes a node that is still joining. */
-    boolean isUndoneBy(Order order) {
-        return order instanceof RemoveMembers remove
+    boolean isUndoneBy(AdminRequest adminRequest) {
+        return adminRequest instanceof RemoveMembers remove
                 && remove.nodes().stream().anyMatch(node -> joining.contains(node));
     }
 

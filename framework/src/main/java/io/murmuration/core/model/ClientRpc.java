@@ -21,27 +21,28 @@ public sealed interface ClientRpc extends Rpc {
      *
      * @return the id of the Gateway instance
      */
-    UUID life();
+    UUID gatewayId();
 
     /**
      * Requests a session for this Gateway instance. Sent to the leader's Log.
      *
-     * @param life the id of the Gateway instance
+     * @param gatewayId the id of the Gateway instance
      * @param batch the message's number among those that the Gateway has proposed
      */
-    record Open(UUID life, long batch) implements ClientRpc {}
+    record Open(UUID gatewayId, long batch) implements ClientRpc {}
 
     /**
      * Proposes commands. Sent to the leader's Log.
      *
-     * @param life the id of the Gateway instance
+     * @param gatewayId the id of the Gateway instance
      * @param batch the message's number among those that the Gateway has proposed; identifies this copy of the commands
      *     in a refusal
      * @param session the session number from {@link Opened}
      * @param lowest the session's lowest unanswered sequence number
      * @param proposals the commands, by ascending sequence number
      */
-    record Propose(UUID life, long batch, long session, long lowest, List<Proposal> proposals) implements ClientRpc {
+    record Propose(UUID gatewayId, long batch, long session, long lowest, List<Proposal> proposals)
+            implements ClientRpc {
         /** Copies the list. */
         public Propose {
             proposals = List.copyOf(proposals);
@@ -51,10 +52,10 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * One command of a {@link Propose}.
      *
-     * @param serial its sequence number within the session
+     * @param sequence its sequence number within the session
      * @param command the command as the client encoded it
      */
-    record Proposal(long serial, Encoded command) {}
+    record Proposal(long sequence, Encoded command) {}
 
     /** The reason why a request is refused. */
     enum Refusal {
@@ -71,43 +72,43 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * Refuses one copy of some proposals. From Log to Gateway.
      *
-     * @param life the id of the Gateway instance
+     * @param gatewayId the id of the Gateway instance
      * @param batch the number of the refused {@link Propose} or {@link Open}
-     * @param serials the sequence numbers of the refused commands; empty for an {@link Open}
+     * @param sequences the sequence numbers of the refused commands; empty for an {@link Open}
      * @param refusal the reason
      * @param leader the leader's node, or null if it is unknown
      * @param surely true if this copy was never appended, or can never commit because another entry is committed at its
      *     index; false if the node lost leadership with the entry in its log, so that it may still commit
      */
     record Refused(
-            UUID life,
+            UUID gatewayId,
             long batch,
-            List<Long> serials,
+            List<Long> sequences,
             Refusal refusal,
             @Nullable String leader,
             boolean surely) implements ClientRpc {
         /** Copies the list. */
         public Refused {
-            serials = List.copyOf(serials);
+            sequences = List.copyOf(sequences);
         }
     }
 
     /**
      * The session is open. From the leader's Machine to the Gateway.
      *
-     * @param life the id of the Gateway instance
+     * @param gatewayId the id of the Gateway instance
      * @param session the session's number
      */
-    record Opened(UUID life, long session) implements ClientRpc {}
+    record Opened(UUID gatewayId, long session) implements ClientRpc {}
 
     /**
      * The outcomes of committed commands. From the leader's Machine to the Gateway.
      *
-     * @param life the id of the Gateway instance
+     * @param gatewayId the id of the Gateway instance
      * @param session the session
      * @param outcomes one for each command
      */
-    record Outcomes(UUID life, long session, List<Outcome> outcomes) implements ClientRpc {
+    record Outcomes(UUID gatewayId, long session, List<Outcome> outcomes) implements ClientRpc {
         /** Copies the list. */
         public Outcomes {
             outcomes = List.copyOf(outcomes);
@@ -117,11 +118,11 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * The outcome of one command.
      *
-     * @param serial the command's sequence number
+     * @param sequence the command's sequence number
      * @param index the index at which the command took effect, not that of a retry
      * @param reply the fold's reply, or the reason why the command was not applied
      */
-    record Outcome(long serial, long index, Reply reply) {}
+    record Outcome(long sequence, long index, Reply reply) {}
 
     /** The Machine's response to a command. */
     sealed interface Reply {
@@ -202,87 +203,90 @@ public sealed interface ClientRpc extends Rpc {
      * Requests the index that must be applied before a linearizable read (thesis 6.4). Sent to the leader's Log. Writes
      * nothing to the log.
      *
-     * @param life the id of the Gateway instance
+     * @param gatewayId the id of the Gateway instance
      * @param id the Gateway's number for the batch of reads that wait for the response
      */
-    record ReadIndex(UUID life, long id) implements ClientRpc {}
+    record ReadIndex(UUID gatewayId, long id) implements ClientRpc {}
 
     /**
      * Returns the read index, after a majority has confirmed the leader in a heartbeat round that started after the
      * request arrived. From the leader's Election to the Gateway.
      *
-     * @param life the id of the Gateway instance
+     * @param gatewayId the id of the Gateway instance
      * @param id the id of the {@link ReadIndex} request
      * @param index the index that must be applied before reading
      */
-    record ReadReady(UUID life, long id, long index) implements ClientRpc {}
+    record ReadReady(UUID gatewayId, long id, long index) implements ClientRpc {}
 
     /**
      * This node cannot serve the read. From Log or Election to the Gateway.
      *
-     * @param life the id of the Gateway instance
+     * @param gatewayId the id of the Gateway instance
      * @param id the id of the {@link ReadIndex} request
      * @param refusal the reason
      * @param leader the leader's node, or null if it is unknown
      */
     record ReadRefused(
-            UUID life, long id, Refusal refusal, @Nullable String leader) implements ClientRpc {}
+            UUID gatewayId,
+            long id,
+            Refusal refusal,
+            @Nullable String leader) implements ClientRpc {}
 
     /**
      * A query from a node without a replica. Sent to the Gateway of a replica, which reads on its own node. A query has
      * no side effects, so it may be retried on any node.
      *
-     * @param life the id of the requesting Gateway instance
+     * @param gatewayId the id of the requesting Gateway instance
      * @param id the Gateway's number for this query, the same in each retry
      * @param query a typed query record
-     * @param patienceMillis the time left until the client's deadline
+     * @param timeoutMillis the time left until the client's deadline
      */
-    record Query(UUID life, long id, Encoded query, long patienceMillis) implements ClientRpc {}
+    record Query(UUID gatewayId, long id, Encoded query, long timeoutMillis) implements ClientRpc {}
 
     /**
      * The response to a {@link Query}. From Gateway to Gateway.
      *
-     * @param life the id of the requesting Gateway instance
+     * @param gatewayId the id of the requesting Gateway instance
      * @param id the query's number
      * @param index the last index that the state included; 0 if nothing was read
      * @param reply the reply; {@code Declined} if no node can answer the query; {@code Unencodable} if the reply cannot
      *     be sent
      */
-    record Answer(UUID life, long id, long index, Reply reply) implements ClientRpc {}
+    record Answer(UUID gatewayId, long id, long index, Reply reply) implements ClientRpc {}
 
     /**
      * This node cannot answer the {@link Query} now, but another node may. From Gateway to Gateway.
      *
-     * @param life the id of the requesting Gateway instance
+     * @param gatewayId the id of the requesting Gateway instance
      * @param id the query's number
      * @param refusal {@code OVERLOADED} if a limit is reached, otherwise {@code CLOSED}
      * @param why the problem on that node, as a sentence
      */
-    record QueryRefused(UUID life, long id, Refusal refusal, String why) implements ClientRpc {}
+    record QueryRefused(UUID gatewayId, long id, Refusal refusal, String why) implements ClientRpc {}
 
     /**
      * Announces the address of a node without a replica. Its ClientActor sends this to Gateways periodically, because a
      * member may have restarted in a different cluster from the one that the client joined.
      *
-     * @param life a random id chosen by the sender
+     * @param gatewayId a random id chosen by the sender
      * @param address the sender's {@code host:port}
      */
-    record IsAt(UUID life, String address) implements ClientRpc {}
+    record IsAt(UUID gatewayId, String address) implements ClientRpc {}
 
     /**
      * An admin request. Sent to the leader's Log, and repeated until it is settled.
      *
-     * @param life the id of the Gateway instance
+     * @param gatewayId the id of the Gateway instance
      * @param id the Gateway's number for this request, the same in each retry
-     * @param order the desired result
-     * @param patienceMillis the time left until the operator's deadline
+     * @param adminRequest the desired result
+     * @param timeoutMillis the time left until the operator's deadline
      * @param ticket the ticket that the leader issued for the request, or null if none was received
      */
     record Control(
-            UUID life,
+            UUID gatewayId,
             long id,
-            Order order,
-            long patienceMillis,
+            AdminRequest adminRequest,
+            long timeoutMillis,
             @Nullable Ticket ticket) implements ClientRpc {
         /**
          * Identifies the admin request.
@@ -290,18 +294,18 @@ public sealed interface ClientRpc extends Rpc {
          * @return an id that is the same in each retry
          */
         public OrderId which() {
-            return new OrderId(life, id);
+            return new OrderId(gatewayId, id);
         }
     }
 
     /**
      * The response to an admin request. From a Log to the Gateway.
      *
-     * @param life the id of the Gateway instance
+     * @param gatewayId the id of the Gateway instance
      * @param id the Gateway's number for the request
-     * @param ruling the leader's result, or that this node is not the leader
+     * @param response the leader's result, or that this node is not the leader
      * @param term the term that the sender leads, or 0; a result is valid only if the request was last confirmed in
      *     that term
      */
-    record Ruled(UUID life, long id, Ruling ruling, long term) implements ClientRpc {}
+    record ControlReply(UUID gatewayId, long id, AdminResponse response, long term) implements ClientRpc {}
 }

@@ -8,16 +8,16 @@ import java.util.UUID;
  */
 public sealed interface FoundingRpc extends Rpc {
     /**
-     * The incarnation under which a client sends {@link AreYouEmpty}. A leader must not add it as the node's replica,
+     * The incarnation under which a client sends {@link BootstrapProbe}. A leader must not add it as the node's replica,
      * which may be about to take the client's place.
      */
     UUID CLIENT = new UUID(0x636c69656e74L, 0);
 
-    /** The incarnation under which a halted replica repeats {@link Knows}. A client must not take it for a member. */
+    /** The incarnation under which a halted replica repeats {@link GroupExists}. A client must not take it for a member. */
     UUID HALTED = new UUID(0x68616c746564L, 0);
 
     /** Asks whether the receiver has ever taken part in this group. */
-    record AreYouEmpty() implements FoundingRpc {}
+    record BootstrapProbe() implements FoundingRpc {}
 
     /**
      * Replies that the sender has never taken part in the group. Its incarnation is already durable.
@@ -33,16 +33,16 @@ public sealed interface FoundingRpc extends Rpc {
      * @param members the current configuration, as far as the sender knows
      * @param founded the initial members, at index 0
      */
-    record Knows(UUID group, Members members, Members founded) implements FoundingRpc {}
+    record GroupExists(UUID group, Members members, Members founded) implements FoundingRpc {}
 
     /**
      * Bootstraps the group. The receiver stores it only if it names the incarnation that the receiver has prepared.
-     * Repeated until the receiver replies with {@link Knows}.
+     * Repeated until the receiver replies with {@link GroupExists}.
      *
      * @param group the group's id
      * @param members the initial members with their incarnations
      */
-    record Found(UUID group, Members members) implements FoundingRpc {}
+    record CreateGroup(UUID group, Members members) implements FoundingRpc {}
 
     /**
      * Tells a node that it has been added to the group, initially as a learner. The node accepts only if it has
@@ -62,7 +62,7 @@ public sealed interface FoundingRpc extends Rpc {
      * @param commit the last committed entry
      * @param lineage the leaderships that the leader knows of
      */
-    record Leads(UUID group, Members members, EntryId commit, Lineage lineage) implements FoundingRpc {}
+    record LeaderAnnouncement(UUID group, Members members, EntryId commit, Lineage lineage) implements FoundingRpc {}
 
     /**
      * The sender has halted because the log has forked. Repeated to all members while it remains halted.
@@ -82,7 +82,7 @@ public sealed interface FoundingRpc extends Rpc {
     record Deleted(UUID group, long index) implements FoundingRpc {}
 
     /**
-     * Takes the place of both {@link AreYouEmpty} and {@link Empty} on a node that holds a restored backup and no group
+     * Takes the place of both {@link BootstrapProbe} and {@link Empty} on a node that holds a restored backup and no group
      * yet, so that it never counts toward the bootstrap of an empty group.
      *
      * @param incarnation the sender's incarnation, which is durable

@@ -39,7 +39,7 @@ public sealed interface MachineRpc extends Rpc {
         /** {@return the request that a message makes, or null if it is neither a probe nor a request for a hash} */
         public static @Nullable HashWanted in(Rpc message) {
             if (message instanceof ClientRpc.Query query && query.query().equals(PROBE)) {
-                return new HashWanted(query.life(), 0, 0, false, 0);
+                return new HashWanted(query.gatewayId(), 0, 0, false, 0);
             }
             return message instanceof HashWanted wanted ? wanted : null;
         }

@@ -24,21 +24,21 @@ public sealed interface Payload {
      * Opens a session for a Gateway (thesis 6.3). The session's number is the index of this entry, plus from feature
      * level 4 a hash of the instance id. A duplicate from the same Gateway instance returns the existing session.
      *
-     * @param life the id of the Gateway instance
+     * @param gatewayId the id of the Gateway instance
      * @param node the Gateway's node, to which replies are sent
      */
-    record OpenSession(UUID life, String node) implements Payload {}
+    record OpenSession(UUID gatewayId, String node) implements Payload {}
 
     /**
      * A user's command within a session.
      *
      * @param session the session's number
-     * @param serial the command's sequence number within the session, from 1
+     * @param sequence the command's sequence number within the session, from 1
      * @param lowest the session's lowest unanswered sequence number when this was proposed; cached replies below it may
      *     be evicted
      * @param command the command as the client encoded it
      */
-    record Proposed(long session, long serial, long lowest, Encoded command) implements Payload {
+    record Proposed(long session, long sequence, long lowest, Encoded command) implements Payload {
         @Override
         public int size() {
             return SMALL + command.size();

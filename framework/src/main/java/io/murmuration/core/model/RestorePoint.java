@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The start of a group that continues another one's state. The state is in a {@link SuccessorSnapshot}. The group's id
+ * The start of a group that continues another one's state. The state is in a {@code SuccessorSnapshot}. The group's id
  * and its members' incarnations are chosen randomly when it bootstraps, so two restores of one backup never mix.
  *
  * @param origin identifies the state and the parameters of the restore, and becomes the first half of the group's id

@@ -1,6 +1,6 @@
 package io.murmuration.core.snapshot;
 
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.time.Deadline;
 
 /**
  * Asks the Machine for a snapshot to replace one that can no longer be read, until the owner drops this object. The log

@@ -1,11 +1,11 @@
 package io.murmuration.core.snapshot;
 
 import io.murmuration.core.model.Blocks;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotChunk;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.time.Deadline;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -124,8 +124,8 @@ final class SnapshotDownload {
         asks = 0;
     }
 
-    SnapshotsView.Coming view(long now) {
-        return new SnapshotsView.Coming(held, received, now - startedAt, now - progressAt);
+    SnapshotsView.IncomingSnapshot view(long now) {
+        return new SnapshotsView.IncomingSnapshot(held, received, now - startedAt, now - progressAt);
     }
 
     boolean complete() {

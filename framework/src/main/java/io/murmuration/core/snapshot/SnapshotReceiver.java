@@ -1,6 +1,5 @@
 package io.murmuration.core.snapshot;
 
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -9,6 +8,7 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotArrived;
 import io.murmuration.core.model.SnapshotRpc.SnapshotChunk;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
+import io.murmuration.core.model.time.Deadline;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ final class SnapshotReceiver {
         return download != null && !stalled(download, now);
     }
 
-    SnapshotsView.@Nullable Coming view(long now) {
+    SnapshotsView.@Nullable IncomingSnapshot view(long now) {
         return download == null ? null : download.view(now);
     }
 

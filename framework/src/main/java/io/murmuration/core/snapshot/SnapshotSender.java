@@ -1,13 +1,13 @@
 package io.murmuration.core.snapshot;
 
 import io.murmuration.core.model.Blocks;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotChunk;
 import io.murmuration.core.model.SnapshotRpc.SnapshotGone;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
+import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.snapshot.SnapshotsView.Served;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

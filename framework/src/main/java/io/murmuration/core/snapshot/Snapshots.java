@@ -1,7 +1,6 @@
 package io.murmuration.core.snapshot;
 
 import io.murmuration.core.model.Blocks;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -14,6 +13,7 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotHeld;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
 import io.murmuration.core.model.SnapshotRpc.SnapshotWanted;
+import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

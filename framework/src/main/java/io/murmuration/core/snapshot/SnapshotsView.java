@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The progress of a replica's snapshot transfers at one moment.
  *
- * @param coming the snapshot that this node is downloading, or null
+ * @param incoming the snapshot that this node is downloading, or null
  * @param served current and past downloads from this node
  * @param failure why the last local snapshot failed; null once a snapshot reaches its index
  */
 public record SnapshotsView(
-        @Nullable Coming coming,
+        @Nullable IncomingSnapshot incoming,
         List<Served> served,
         @Nullable Failure failure) {
     /** No transfers. */
@@ -28,11 +28,11 @@ public record SnapshotsView(
     /**
      * A view without a failed snapshot.
      *
-     * @param coming the snapshot that this node is downloading, or null
+     * @param incoming the snapshot that this node is downloading, or null
      * @param served current and past downloads from this node
      */
-    public SnapshotsView(@Nullable Coming coming, List<Served> served) {
-        this(coming, served, null);
+    public SnapshotsView(@Nullable IncomingSnapshot incoming, List<Served> served) {
+        this(incoming, served, null);
     }
 
     /**
@@ -51,7 +51,7 @@ public record SnapshotsView(
      * @param lasts the time since the download started
      * @param stillness the time since the last chunk arrived
      */
-    public record Coming(Held held, long received, long lasts, long stillness) {
+    public record IncomingSnapshot(Held held, long received, long lasts, long stillness) {
         /** {@return whether the download is complete and is being installed} */
         public boolean whole() {
             return received == held.size();

@@ -44,7 +44,7 @@ class EventLoopGroupTest {
     };
 
     @Test
-    void runsWhatComesWhileItSleepsAndWhileItRuns() throws Exception {
+    void runsTasksSubmittedWhileIdleAndWhileBusy() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(2, daemons);
         ExecutorService others = Executors.newFixedThreadPool(4);
         AtomicInteger ran = new AtomicInteger();
@@ -131,7 +131,7 @@ class EventLoopGroupTest {
     }
 
     @Test
-    void aTaskThatThrowsIsToldAndTheNextOneRuns() throws Exception {
+    void exceptionOfATaskIsReportedAndTheNextTaskRuns() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         CompletableFuture<Thread> next = new CompletableFuture<>();
         loops.execute(() -> {
@@ -144,7 +144,7 @@ class EventLoopGroupTest {
     }
 
     @Test
-    void anInterruptedTaskLeavesALoopThatStillSleeps() {
+    void loopClearsTheInterruptFlagThatATaskHasSet() {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         loops.execute(() -> Thread.currentThread().interrupt());
 
@@ -158,7 +158,7 @@ class EventLoopGroupTest {
 
     /** Otherwise the next task that writes to a socket would close it, as channels do on an interrupted thread. */
     @Test
-    void aTaskThatLeavesItsThreadInterruptedConcernsNoOther() throws Exception {
+    void interruptFlagOfOneTaskDoesNotReachTheNext() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
         loops.execute(() -> {
@@ -171,7 +171,7 @@ class EventLoopGroupTest {
     }
 
     @Test
-    void whatWasTakenIsRunBeforeItEndsAndNothingIsTakenAfterwards() throws Exception {
+    void shutdownRunsAcceptedTasksAndRejectsNewOnes() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         CountDownLatch go = new CountDownLatch(1);
         AtomicInteger ran = new AtomicInteger();
@@ -196,7 +196,7 @@ class EventLoopGroupTest {
 
     /** Callers do this when they retry while their node stops. */
     @Test
-    void whoWaitsForWhatIsBehindItGetsItAlsoWhenTheLoopIsToEnd() throws Exception {
+    void taskThatBlocksOnALaterTaskCompletesEvenDuringShutdown() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         CompletableFuture<Void> next = new CompletableFuture<>();
         loops.execute(() -> {
@@ -210,7 +210,7 @@ class EventLoopGroupTest {
     }
 
     @Test
-    void aTaskThatDoesNotEndKeepsItsThreadAndNotTheLoop() throws Exception {
+    void loopMovesToANewThreadWhenATaskBlocks() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         CompletableFuture<Void> end = new CompletableFuture<>();
         CompletableFuture<EventLoop> before = new CompletableFuture<>();
@@ -242,7 +242,7 @@ class EventLoopGroupTest {
     }
 
     @Test
-    void whoComputesIsWaitedForLongerThanWhoWaits() throws Exception {
+    void computingTaskGetsMoreTimeThanABlockedOneBeforeTheLoopMoves() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         CompletableFuture<Void> began = new CompletableFuture<>();
         CompletableFuture<Void> end = new CompletableFuture<>();
@@ -296,7 +296,7 @@ class EventLoopGroupTest {
 
     /** It may be the last message to another node. */
     @Test
-    void whatTheLastGuestHasLeftForTheEndOfTheTurnIsDoneToo() throws Exception {
+    void endOfTurnActionOfTheLastUserTaskRunsDespiteShutdown() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         CompletableFuture<Void> done = new CompletableFuture<>();
         loops.execute(() -> {
@@ -311,7 +311,7 @@ class EventLoopGroupTest {
     }
 
     @Test
-    void aGuestRunsAfterTheTasksThatWaitAndWhatIsToBeDoneSoon() throws Exception {
+    void userTaskRunsAfterQueuedTasksAndEndOfTurnActions() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         List<String> order = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -330,7 +330,7 @@ class EventLoopGroupTest {
     }
 
     @Test
-    void aGuestRunsThoughMoreAlwaysComes() throws Exception {
+    void userTaskIsNotStarvedByAStreamOfOtherTasks() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         CompletableFuture<Void> ran = new CompletableFuture<>();
         loops.execute(new Runnable() {
@@ -350,7 +350,7 @@ class EventLoopGroupTest {
     }
 
     @Test
-    void whatIsUrgentGoesBeforeTheNextOfSeveralGuests() throws Exception {
+    void urgentTaskRunsBeforeTheNextUserTask() throws Exception {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         List<String> order = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -369,7 +369,7 @@ class EventLoopGroupTest {
     }
 
     @Test
-    void guestsThatAreSeveralDoNotWaitAsOneDoes() throws Exception {
+    void severalQueuedUserTasksRunSoonerThanASingleOne() throws Exception {
         int alone = tasksBefore(1);
         int several = tasksBefore(3);
         assertThat(several).isPositive().isLessThan(alone);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class FatalErrorGuardTest {
     @Test
-    void handlesNothingBehindAMessageThatAnErrorHasEnded() {
+    void handlesNoMoreMessagesAfterAFatalError() {
         List<String> begun = new ArrayList<>();
         BehaviorTestKit<String> actor = BehaviorTestKit.create(FatalErrorGuard.of(Behaviors.receiveMessage(message -> {
             begun.add(message);

@@ -36,7 +36,7 @@ class UserCodeExecutorTest {
     }
 
     @Test
-    void runOnTheLoopThatHasThemRunAndElsewhereIfNoneDoes() throws Exception {
+    void userCodeRunsOnTheSubmittingLoopOrElseOnThePool() throws Exception {
         CompletableFuture<Thread> thread = new CompletableFuture<>();
         userCode.execute(() -> thread.complete(Thread.currentThread()));
 
@@ -45,7 +45,7 @@ class UserCodeExecutorTest {
     }
 
     @Test
-    void areSentElsewhereForATimeWhenThreeInARowWereSlow() throws Exception {
+    void userCodeMovesToThePoolForAWhileAfterThreeSlowTasks() throws Exception {
         for (long nanos : new long[] {1, 1, 0, 1, 1, 1}) {
             assertThat(isOnTheLoop(UserCodeExecutor.SLOW_NANOS + nanos)).isTrue();
         }
@@ -56,7 +56,7 @@ class UserCodeExecutorTest {
     }
 
     @Test
-    void areSentElsewhereWhenOneDoesNotEnd() throws Exception {
+    void userCodeMovesToThePoolWhenATaskBlocks() throws Exception {
         CompletableFuture<Void> end = new CompletableFuture<>();
         CompletableFuture<Void> began = new CompletableFuture<>();
         loops.execute(() -> userCode.execute(() -> {
@@ -73,7 +73,7 @@ class UserCodeExecutorTest {
     }
 
     @Test
-    void ofOtherGroupsLeaveTheLoopTooWhenOneDoesNotEnd() throws Exception {
+    void userCodeOfOtherGroupsAlsoLeavesTheLoopWhenATaskBlocks() throws Exception {
         UserCodeExecutor others = new UserCodeExecutor(task -> new Thread(task).start(), 2, now::get);
         CompletableFuture<Void> end = new CompletableFuture<>();
         CompletableFuture<Void> began = new CompletableFuture<>();
@@ -99,7 +99,7 @@ class UserCodeExecutorTest {
     }
 
     @Test
-    void leaveALoopThatHasMoreToDoWhereThereAreCoresForBoth() throws Exception {
+    void userCodeLeavesABusyLoopIfThereAreEnoughCores() throws Exception {
         UserCodeExecutor ofMany = new UserCodeExecutor(task -> new Thread(task).start(), 4, now::get);
         CompletableFuture<Boolean> free = new CompletableFuture<>();
         CompletableFuture<Boolean> busy = new CompletableFuture<>();

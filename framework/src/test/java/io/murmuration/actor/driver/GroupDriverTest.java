@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.Wire;
-import io.murmuration.core.founding.Founding;
+import io.murmuration.core.bootstrap.Bootstrap;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FoundingRpc;
@@ -33,7 +33,7 @@ final class GroupDriverTest {
 
     private GroupDriver running() {
         Recovered journal = new Recovered(SELF.incarnation(), GROUP, Ballot.NONE, EntryId.NONE, IN_LOG, List.of());
-        Founding core = new Founding("n1", List.of("n1"), false, SELF.incarnation(), new UUID(0, 8), new UUID(0, 9));
+        Bootstrap core = new Bootstrap("n1", List.of("n1"), false, SELF.incarnation(), new UUID(0, 8), new UUID(0, 9));
         GroupDriver started =
                 new GroupDriver(new GroupDriver.Settings("g", 1_000, true, List.of()), core, journal, host());
         started.start();
@@ -58,8 +58,8 @@ final class GroupDriverTest {
     }
 
     private void leaderDescribes(UUID group) {
-        driver.receive(
-                new Wire(group, LEADER, new FoundingRpc.Leads(group, CURRENT, new EntryId(9, 2), Lineage.EMPTY)));
+        driver.receive(new Wire(
+                group, LEADER, new FoundingRpc.LeaderAnnouncement(group, CURRENT, new EntryId(9, 2), Lineage.EMPTY)));
     }
 
     @Test

@@ -24,13 +24,13 @@ public class MemoryBudgetTest {
     }
 
     @Test
-    void nobodyIsToldAnythingWhileHalfOfItIsFree() {
+    void imposesNoLimitsWhileHalfOfTheBudgetIsFree() {
         assertThat(large.adjust(49 * MIB)).isEqualTo(UNCHANGED);
         assertThat(small.adjust(MIB)).isEqualTo(UNCHANGED);
     }
 
     @Test
-    void eachKeepsToItsShareWhileItIsScarceAndToItsOwnBoundsAfterwards() {
+    void limitsEachUserToItsShareOnlyWhileMemoryIsScarce() {
         assertThat(large.adjust(60 * MIB)).isEqualTo(50 * MIB);
         assertThat(small.adjust(MIB)).isEqualTo(50 * MIB);
         assertThat(memory.isFull()).isFalse();
@@ -42,7 +42,7 @@ public class MemoryBudgetTest {
     }
 
     @Test
-    void isAskedForTenTimesASecondAtMost() {
+    void sendsALimitAtMostTenTimesASecond() {
         large.adjust(60 * MIB);
 
         assertThat(large.adjust(61 * MIB)).isEqualTo(UNCHANGED);
@@ -51,7 +51,7 @@ public class MemoryBudgetTest {
     }
 
     @Test
-    void whoHasLeftKeepsNothing() {
+    void leavingReleasesAUsersMemoryAndShare() {
         large.adjust(110 * MIB);
         assertThat(memory.isFull()).isTrue();
 

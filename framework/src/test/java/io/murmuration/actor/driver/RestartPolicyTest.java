@@ -41,7 +41,7 @@ class RestartPolicyTest {
     }
 
     @Test
-    void whatIsStoredAndNotUnderstoodStaysDownHoweverItIsWrapped() {
+    void undecodableStoredDataKeepsTheReplicaDownHoweverItIsWrapped() {
         Throwable damage =
                 new IllegalStateException("The journal is damaged.", new StreamCorruptedException("checksum"));
         Throwable unknownRecord = new NotSerializableException("No record of manifest x9.");
@@ -63,7 +63,7 @@ class RestartPolicyTest {
     }
 
     @Test
-    void endsOnACircleOfCauses() {
+    void terminatesOnACyclicCauseChain() {
         IllegalStateException one = new IllegalStateException("one");
         IllegalStateException two = new IllegalStateException("two", one);
         one.initCause(two);

@@ -15,7 +15,7 @@ class StartModeTest {
     }
 
     @Test
-    void warnsOnlyTheFounderOfAGrownGroupThatWouldBootstrapAgain() {
+    void warnsOnlyTheInitialMemberOfAGrownGroupThatWouldBootstrapAgain() {
         Members grown = members("n1", "n2", "n3");
 
         assertThat(StartMode.risk(settings("n1", "when-empty"), grown)).contains("murmuration.found = never");

@@ -3,7 +3,7 @@ package io.murmuration.actor.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmuration.actor.codec.CodecUserTest;
+import io.murmuration.codec.CodecUserTest;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
@@ -47,7 +47,7 @@ class BlocksSerializerTest {
     }
 
     @Test
-    void refusesWhatNoArrayCanHold() {
+    void refusesASnapshotTooLargeForOneArray() {
         int size = serializer.toBinary(SOME).length;
 
         assertThat(BlocksSerializer.toBinary(SOME, size)).hasSize(size);

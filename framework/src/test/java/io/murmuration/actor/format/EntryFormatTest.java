@@ -16,7 +16,7 @@ class EntryFormatTest {
     private static final Entry FIRST = entry(1_000, 3, 5_000, 7, 300, 299);
 
     @Test
-    void theNextCommandOfAMessageCostsFourBytesBesideItsOwn() {
+    void eachFurtherCommandInAMessageAddsFourBytesOfOverhead() {
         List<Entry> both = List.of(FIRST, entry(1_001, 3, 5_000, 7, 301, 299));
 
         assertThat(written(both).remaining() - written(List.of(FIRST)).remaining())
@@ -38,7 +38,7 @@ class EntryFormatTest {
     }
 
     @Test
-    void refusesWhatFollowsNoCommand() {
+    void refusesADeltaEncodedEntryWithoutAPrecedingCommand() {
         byte[] behindNothing = {1, 0};
         byte[] behindANoOp = {2, 1, 1, 0, 1, 0};
 
@@ -50,7 +50,7 @@ class EntryFormatTest {
     }
 
     @Test
-    void writesNoEntryThatWouldBeReadAsAnother() {
+    void refusesToWriteAnEntryWithIndexZero() {
         assertThatThrownBy(() -> written(List.of(FIRST, entry(0, 3, 5_000, 7, 301, 299))))
                 .hasMessageContaining("begins at index 1");
     }

@@ -3,7 +3,7 @@ package io.murmuration.actor.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmuration.actor.codec.CodecGoldens;
+import io.murmuration.codec.CodecGoldens;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -27,7 +27,7 @@ class SnapshotFormatTest {
     private static final long MAX = 10_000;
     private static final Snapshot.Session BUSY = new Snapshot.Session(
             7,
-            WireSamples.LIFE,
+            WireSamples.GATEWAY_ID,
             "n2",
             300,
             -5,
@@ -46,8 +46,8 @@ class SnapshotFormatTest {
             1_795_000_000_000L,
             0x7172_7374_7576_7778L,
             0x8123_4567_89AB_CDEFL,
-            List.of(BUSY, new Snapshot.Session(8, WireSamples.LIFE, "knoten-ß", 1, 0, List.of())),
-            List.of(new Snapshot.Gone(3, WireSamples.LIFE, "n2")),
+            List.of(BUSY, new Snapshot.Session(8, WireSamples.GATEWAY_ID, "knoten-ß", 1, 0, List.of())),
+            List.of(new Snapshot.Gone(3, WireSamples.GATEWAY_ID, "n2")),
             state(WireSamples.ADD));
     private static final Snapshot EMPTY = new Snapshot(
             WireSamples.GROUP,
@@ -110,7 +110,7 @@ class SnapshotFormatTest {
                 List.of(
                         new ManagedState.Timer("a", 5, 0, WireSamples.ADD),
                         new ManagedState.Timer("ß", 5, 1, WireSamples.RESET)),
-                List.of(new ManagedState.Effect("a", WireSamples.LIFE, 6, 1_795_000_000_000L, WireSamples.ADD)),
+                List.of(new ManagedState.Effect("a", WireSamples.GATEWAY_ID, 6, 1_795_000_000_000L, WireSamples.ADD)),
                 new ManagedState.Retention(60_000, 4_096),
                 List.of(new ManagedState.Key("k", -7, 6, 2, new Reply.Declined("no", WireSamples.ADD))));
         return with(members, managed);
@@ -127,7 +127,8 @@ class SnapshotFormatTest {
                                         "ß\ud800", 5, 1, WireSamples.RESET, new ManagedState.SetAside("why")),
                                 new ManagedState.Timer("a", 6, 2, WireSamples.RESET)),
                         List.of(
-                                new ManagedState.Effect("a", WireSamples.LIFE, 5, 1_795_000_000_000L, WireSamples.ADD),
+                                new ManagedState.Effect(
+                                        "a", WireSamples.GATEWAY_ID, 5, 1_795_000_000_000L, WireSamples.ADD),
                                 new ManagedState.Effect("k".repeat(257), WireSamples.GROUP, 6, 1, WireSamples.ADD, 2)),
                         new ManagedState.Retention(60_000, 4_096),
                         List.of(new ManagedState.Key("k", -7, 6, 2, Reply.Replied.VOID, -9))));
@@ -197,7 +198,7 @@ class SnapshotFormatTest {
     }
 
     @Test
-    void readsWhatIsCutIntoBlocksInWhateverWay() {
+    void readsASnapshotWithAnyBlockBoundaries() {
         Blocks written = SnapshotFormat.toBlocks(FULL, MAX);
         Random random = new Random(1);
 
@@ -232,7 +233,7 @@ class SnapshotFormatTest {
         byte[] block = new byte[Blocks.BLOCK_BYTES];
         Reply large = new Reply.Replied(new Encoded(1, "x", block));
         Snapshot.Session session =
-                new Snapshot.Session(7, WireSamples.LIFE, "n2", 1, 0, List.of(new Outcome(1, 1, large)));
+                new Snapshot.Session(7, WireSamples.GATEWAY_ID, "n2", 1, 0, List.of(new Outcome(1, 1, large)));
         Snapshot snapshot = new Snapshot(
                 WireSamples.GROUP,
                 EntryId.NONE,
@@ -255,7 +256,7 @@ class SnapshotFormatTest {
     }
 
     @Test
-    void damagedBytesAreReadOrRefusedWithoutAllocatingMuch() {
+    void corruptBytesAreReadOrRefusedWithoutAllocatingMuch() {
         Fuzz fuzz = new Fuzz();
         List<byte[]> valid = samples().values().stream()
                 .map(sample -> SnapshotFormat.toBlocks(sample, MAX).joined())

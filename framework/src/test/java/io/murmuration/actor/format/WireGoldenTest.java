@@ -3,7 +3,7 @@ package io.murmuration.actor.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.Wire;
-import io.murmuration.actor.codec.CodecGoldens;
+import io.murmuration.codec.CodecGoldens;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Outcomes;
 import io.murmuration.core.model.Entry;

@@ -1,6 +1,8 @@
 package io.murmuration.actor.format;
 
 import io.murmuration.actor.Wire;
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.ClientRpc;
@@ -24,14 +26,12 @@ import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.NodeRpc;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.OrderId;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Rpc;
-import io.murmuration.core.model.Ruling;
 import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.StoreRecord;
@@ -46,13 +46,13 @@ import java.util.UUID;
 /** Sample messages and records of every type and variant, from which the golden files are generated. */
 public final class WireSamples {
     public static final UUID GROUP = new UUID(0x1111_2222_3333_4444L, 0x8555_6666_7777_8888L);
-    public static final UUID LIFE = new UUID(0xAAAA_BBBB_CCCC_4DDDL, 0x9EEE_0000_0000_0001L);
+    public static final UUID GATEWAY_ID = new UUID(0xAAAA_BBBB_CCCC_4DDDL, 0x9EEE_0000_0000_0001L);
     public static final Peer N1 = new Peer("n1", new UUID(1, 0x8000_0000_0000_0001L));
     static final Peer N2 = new Peer("n2", new UUID(2, 2));
     static final Peer N3 = new Peer("knoten-ß", new UUID(3, 3));
     static final Members THREE = Members.voting(List.of(N1, N2, N3));
     static final Members JOINT = new Members(List.of(N1, N2), List.of(N1), List.of(N3));
-    static final Members NOTING = JOINT.noting(List.of(new OrderId(GROUP, 7), new OrderId(LIFE, 1L << 40)));
+    static final Members NOTING = JOINT.noting(List.of(new OrderId(GROUP, 7), new OrderId(GATEWAY_ID, 1L << 40)));
     static final Members ACTIVATED = NOTING.withFeatureLevel(1);
     static final Encoded ADD = new Encoded(7713, "example.Counter$Add", new byte[] {1, 2, 3});
     static final Encoded RESET = new Encoded(-5, "example.Counter$Reset", new byte[0]);
@@ -90,8 +90,8 @@ public final class WireSamples {
         List<Entry> all = new ArrayList<>(baseEntries());
         for (Payload payload : List.of(
                 new Payload.Tick(),
-                new Payload.EffectCompleted("ß", LIFE, ADD),
-                new Payload.EffectCompleted("k", LIFE, null),
+                new Payload.EffectCompleted("ß", GATEWAY_ID, ADD),
+                new Payload.EffectCompleted("k", GATEWAY_ID, null),
                 new Payload.RetentionSet(new ManagedState.Retention(60_000, 4_096)),
                 new Payload.Aborted(
                         new Payload.Proposed(7, 303, 300, new KeyedCommand("key", -7, ADD).wrapped()),
@@ -115,7 +115,7 @@ public final class WireSamples {
     private static List<Entry> baseEntries() {
         return List.of(
                 new Entry(new EntryId(LARGE, 3), 1_795_000_000_000L, new Payload.NoOp()),
-                new Entry(new EntryId(LARGE + 1, 3), -1, new Payload.OpenSession(LIFE, "n2")),
+                new Entry(new EntryId(LARGE + 1, 3), -1, new Payload.OpenSession(GATEWAY_ID, "n2")),
                 new Entry(new EntryId(LARGE + 2, 3), 0, new Payload.Proposed(7, 300, 299, ADD)),
                 new Entry(new EntryId(LARGE + 3, 3), 1, new Payload.Proposed(7, 301, 299, RESET)),
                 new Entry(new EntryId(LARGE + 4, 3), 2, new Payload.Proposed(7, 302, 300, ADD)),
@@ -140,7 +140,7 @@ public final class WireSamples {
     public static Map<String, Wire> wires() {
         Map<String, Wire> wires = new LinkedHashMap<>();
         bodies().forEach((label, body) -> wires.put(label, new Wire(GROUP, N1, body)));
-        wires.put("AreYouEmpty from a node that knows no group", new Wire(null, N3, new FoundingRpc.AreYouEmpty()));
+        wires.put("AreYouEmpty from a node that knows no group", new Wire(null, N3, new FoundingRpc.BootstrapProbe()));
         return wires;
     }
 
@@ -164,7 +164,7 @@ public final class WireSamples {
         bodies.put("AppendEntries of every payload", new LogRpc.AppendEntries(3, 9, last, baseEntries(), 15));
         bodies.put("AppendEntries of level 3", new LogRpc.AppendEntries(3, 9, last, managedEntries(), 15));
         bodies.put("AppendEntries of level 5", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
-        bodies.put("Outcomes of level 3", new ClientRpc.Outcomes(LIFE, 7, extendedOutcomes()));
+        bodies.put("Outcomes of level 3", new ClientRpc.Outcomes(GATEWAY_ID, 7, extendedOutcomes()));
         bodies.put("AppendEntries of one message", new LogRpc.AppendEntries(3, 9, last, together(), 15));
         bodies.put("AppendEntries as a probe", new LogRpc.AppendEntries(3, 1, EntryId.NONE, List.of(), 0));
         bodies.put("Matched", new LogRpc.Matched(3, 9, 17));
@@ -176,13 +176,13 @@ public final class WireSamples {
         bodies.put("AppendEntries with a nonce", new LogRpc.AppendEntries(3, 9, last, List.of(deletion()), 6, -7));
         bodies.put("LineageIs", new LogRpc.LineageIs(3, 0, LINEAGE, true));
         bodies.put("LineageWanted", new LogRpc.LineageWanted(3, 9));
-        bodies.put("Leads", new FoundingRpc.Leads(GROUP, THREE, last, LINEAGE));
+        bodies.put("Leads", new FoundingRpc.LeaderAnnouncement(GROUP, THREE, last, LINEAGE));
         bodies.put("Forked", new FoundingRpc.Forked(FORK, last, -7));
         bodies.put("Deleted", new FoundingRpc.Deleted(GROUP, 18));
         bodies.put("IsDeleted", new NodeRpc.IsDeleted("bank"));
         bodies.put("HoldsBackup", new FoundingRpc.HoldsBackup(N2.incarnation(), -7));
         bodies.put("Supersedes", new FoundingRpc.Supersedes(GROUP, THREE));
-        bodies.put("Control to delete", new ClientRpc.Control(LIFE, 13, new Order.DeleteGroup(), 1, null));
+        bodies.put("Control to delete", new ClientRpc.Control(GATEWAY_ID, 13, new AdminRequest.DeleteGroup(), 1, null));
         bodies.put("ConfirmLevel", new LogRpc.ConfirmLevel(3, 2));
         bodies.put("LevelConfirmed", new LogRpc.LevelConfirmed(3, 2, 1));
         bodies.put("ConfirmLevel with the machine version", new LogRpc.ConfirmLevel(3, 2, true));
@@ -206,38 +206,40 @@ public final class WireSamples {
                     new MachineRpc.HashReport(GROUP, 3, stage, "9f86d081", 4097, List.of("n1", "n2")));
         }
         bodies.put("Empty", new FoundingRpc.Empty(N1.incarnation()));
-        bodies.put("Knows", new FoundingRpc.Knows(GROUP, JOINT, THREE));
-        bodies.put("Found", new FoundingRpc.Found(GROUP, THREE));
+        bodies.put("Knows", new FoundingRpc.GroupExists(GROUP, JOINT, THREE));
+        bodies.put("Found", new FoundingRpc.CreateGroup(GROUP, THREE));
         bodies.put("Invited", new FoundingRpc.Invited(GROUP, THREE, N3));
         clients(bodies);
         return bodies;
     }
 
     private static void clients(Map<String, Rpc> bodies) {
-        bodies.put("Open", new ClientRpc.Open(LIFE, 1));
+        bodies.put("Open", new ClientRpc.Open(GATEWAY_ID, 1));
         bodies.put(
                 "Propose",
                 new ClientRpc.Propose(
-                        LIFE,
+                        GATEWAY_ID,
                         2,
                         7,
                         300,
                         List.of(new Proposal(300, ADD), new Proposal(301, RESET), new Proposal(302, ADD))));
         bodies.put(
                 "Refused by a follower",
-                new ClientRpc.Refused(LIFE, 2, List.of(300L, 301L), Refusal.NOT_LEADER, "n2", true));
-        bodies.put("Refused open session", new ClientRpc.Refused(LIFE, 1, List.of(), Refusal.OVERLOADED, null, true));
+                new ClientRpc.Refused(GATEWAY_ID, 2, List.of(300L, 301L), Refusal.NOT_LEADER, "n2", true));
+        bodies.put(
+                "Refused open session",
+                new ClientRpc.Refused(GATEWAY_ID, 1, List.of(), Refusal.OVERLOADED, null, true));
         bodies.put(
                 "Refused after stepping down",
-                new ClientRpc.Refused(LIFE, 2, List.of(300L), Refusal.CLOSED, null, false));
+                new ClientRpc.Refused(GATEWAY_ID, 2, List.of(300L), Refusal.CLOSED, null, false));
         bodies.put(
                 "Refused by a leader of an earlier version",
-                new ClientRpc.Refused(LIFE, 2, List.of(301L), Refusal.UNKNOWN_TYPE, "n2", true));
-        bodies.put("Opened", new ClientRpc.Opened(LIFE, 7));
+                new ClientRpc.Refused(GATEWAY_ID, 2, List.of(301L), Refusal.UNKNOWN_TYPE, "n2", true));
+        bodies.put("Opened", new ClientRpc.Opened(GATEWAY_ID, 7));
         bodies.put(
                 "Outcomes of every kind",
                 new ClientRpc.Outcomes(
-                        LIFE,
+                        GATEWAY_ID,
                         7,
                         List.of(
                                 new Outcome(300, 18, new Reply.Replied(ADD)),
@@ -245,15 +247,16 @@ public final class WireSamples {
                                 new Outcome(302, 20, new Reply.Unencodable("no serializer")),
                                 new Outcome(303, 21, new Reply.SessionUnknown()),
                                 new Outcome(304, 22, new Reply.Forgotten()))));
-        bodies.put("ReadIndex", new ClientRpc.ReadIndex(LIFE, 5));
-        bodies.put("ReadReady", new ClientRpc.ReadReady(LIFE, 5, 17));
-        bodies.put("ReadRefused with a hint", new ClientRpc.ReadRefused(LIFE, 5, Refusal.NOT_LEADER, "n2"));
-        bodies.put("ReadRefused without a hint", new ClientRpc.ReadRefused(LIFE, 5, Refusal.OVERLOADED, null));
-        bodies.put("Query", new ClientRpc.Query(LIFE, 7, RESET, 10_000));
+        bodies.put("ReadIndex", new ClientRpc.ReadIndex(GATEWAY_ID, 5));
+        bodies.put("ReadReady", new ClientRpc.ReadReady(GATEWAY_ID, 5, 17));
+        bodies.put("ReadRefused with a hint", new ClientRpc.ReadRefused(GATEWAY_ID, 5, Refusal.NOT_LEADER, "n2"));
+        bodies.put("ReadRefused without a hint", new ClientRpc.ReadRefused(GATEWAY_ID, 5, Refusal.OVERLOADED, null));
+        bodies.put("Query", new ClientRpc.Query(GATEWAY_ID, 7, RESET, 10_000));
         bodies.put(
-                "QueryRefused", new ClientRpc.QueryRefused(LIFE, 7, Refusal.CLOSED, "The replica is being started."));
-        bodies.put("IsAt", new ClientRpc.IsAt(LIFE, "10.0.0.9:25520"));
-        bodies.put("Answer", new ClientRpc.Answer(LIFE, 6, 18, new Reply.Replied(ADD)));
+                "QueryRefused",
+                new ClientRpc.QueryRefused(GATEWAY_ID, 7, Refusal.CLOSED, "The replica is being started."));
+        bodies.put("IsAt", new ClientRpc.IsAt(GATEWAY_ID, "10.0.0.9:25520"));
+        bodies.put("Answer", new ClientRpc.Answer(GATEWAY_ID, 6, 18, new Reply.Replied(ADD)));
         List<String> nodes = List.of("n4", "knoten-ß");
         bodies.put(
                 "Beats of two groups",
@@ -261,7 +264,7 @@ public final class WireSamples {
                         new NodeRpc.Beat("bank", GROUP, N1.incarnation(), new ElectionRpc.Heartbeat(3, LARGE)),
                         new NodeRpc.Beat(
                                 "counter",
-                                LIFE,
+                                GATEWAY_ID,
                                 N2.incarnation(),
                                 new ElectionRpc.HeartbeatReply(4, 1, new EntryId(2, 1), 1, true, 7)))));
         bodies.put(
@@ -272,23 +275,40 @@ public final class WireSamples {
         bodies.put("Awake", new NodeRpc.Awake());
         bodies.put("LinkAt", new NodeRpc.LinkAt("n1.example:25520", 40_123));
         bodies.put("Left", new NodeRpc.Left("knoten-ß"));
-        bodies.put("Control to add", new ClientRpc.Control(LIFE, 7, new Order.AddMembers(nodes), 300_000, null));
+        bodies.put(
+                "Control to add",
+                new ClientRpc.Control(GATEWAY_ID, 7, new AdminRequest.AddMembers(nodes), 300_000, null));
         bodies.put(
                 "Control to remove",
-                new ClientRpc.Control(LIFE, 8, new Order.RemoveMembers(nodes), 1, new Ticket(3, 300)));
-        bodies.put("Control to set", new ClientRpc.Control(LIFE, 9, new Order.SetMembers(nodes), 1, null));
-        bodies.put("Control to replace", new ClientRpc.Control(LIFE, 10, new Order.ReplaceMember("n2"), 1, null));
-        bodies.put("Control to hand over", new ClientRpc.Control(LIFE, 11, new Order.HandOver("n2"), 1, null));
+                new ClientRpc.Control(GATEWAY_ID, 8, new AdminRequest.RemoveMembers(nodes), 1, new Ticket(3, 300)));
+        bodies.put("Control to set", new ClientRpc.Control(GATEWAY_ID, 9, new AdminRequest.SetMembers(nodes), 1, null));
         bodies.put(
-                "Control to hand over to anybody", new ClientRpc.Control(LIFE, 12, new Order.HandOver(null), 1, null));
-        bodies.put("Ruled that it is settled", new ClientRpc.Ruled(LIFE, 7, new Ruling.Settled(JOINT), 3));
-        bodies.put("Ruled that it is under way", new ClientRpc.Ruled(LIFE, 7, new Ruling.Underway("Waiting."), 3));
-        bodies.put("Ruled that it is declined", new ClientRpc.Ruled(LIFE, 7, new Ruling.Declined("No."), 3));
-        bodies.put("Ruled by who does not lead", new ClientRpc.Ruled(LIFE, 7, new Ruling.NotLeader("n2"), 0));
-        bodies.put("Ruled by who knows no leader", new ClientRpc.Ruled(LIFE, 7, new Ruling.NotLeader(null), 0));
+                "Control to replace",
+                new ClientRpc.Control(GATEWAY_ID, 10, new AdminRequest.ReplaceMember("n2"), 1, null));
+        bodies.put(
+                "Control to hand over",
+                new ClientRpc.Control(GATEWAY_ID, 11, new AdminRequest.TransferLeadership("n2"), 1, null));
+        bodies.put(
+                "Control to hand over to anybody",
+                new ClientRpc.Control(GATEWAY_ID, 12, new AdminRequest.TransferLeadership(null), 1, null));
+        bodies.put(
+                "Ruled that it is settled",
+                new ClientRpc.ControlReply(GATEWAY_ID, 7, new AdminResponse.Completed(JOINT), 3));
+        bodies.put(
+                "Ruled that it is under way",
+                new ClientRpc.ControlReply(GATEWAY_ID, 7, new AdminResponse.InProgress("Waiting."), 3));
+        bodies.put(
+                "Ruled that it is declined",
+                new ClientRpc.ControlReply(GATEWAY_ID, 7, new AdminResponse.Declined("No."), 3));
+        bodies.put(
+                "Ruled by who does not lead",
+                new ClientRpc.ControlReply(GATEWAY_ID, 7, new AdminResponse.NotLeader("n2"), 0));
+        bodies.put(
+                "Ruled by who knows no leader",
+                new ClientRpc.ControlReply(GATEWAY_ID, 7, new AdminResponse.NotLeader(null), 0));
         bodies.put(
                 "Ruled by who sees it for the first time",
-                new ClientRpc.Ruled(LIFE, 7, new Ruling.StillWanted(new Ticket(3, 300)), 3));
+                new ClientRpc.ControlReply(GATEWAY_ID, 7, new AdminResponse.TicketIssued(new Ticket(3, 300)), 3));
     }
 
     private static List<Entry> activation() {

@@ -68,7 +68,7 @@ class WireSerializerTest {
     }
 
     @Test
-    void anOverflowOfTheFrameIsLetThroughSinceArteryTellsByIt() {
+    void propagatesBufferOverflowSoThatArteryDetectsAnOversizedFrame() {
         Wire wire = WireSamples.wires().get("AppendEntries of every payload");
 
         assertThatThrownBy(() -> serializer.toBinary(wire, ByteBuffer.allocate(20)))
@@ -181,7 +181,9 @@ class WireSerializerTest {
         byte[] entry = serializer.toBinary(append(List.of(new Entry(new EntryId(1, 1), 0, new Payload.NoOp()))));
         entry[entry.length - 2] = 99;
         Wire forgotten = new Wire(
-                null, WireSamples.N1, new ClientRpc.Answer(WireSamples.LIFE, 1, 1, new ClientRpc.Reply.Forgotten()));
+                null,
+                WireSamples.N1,
+                new ClientRpc.Answer(WireSamples.GATEWAY_ID, 1, 1, new ClientRpc.Reply.Forgotten()));
         byte[] reply = serializer.toBinary(forgotten);
         reply[reply.length - 1] = 9;
         byte[] refusal = serializer.toBinary(WireSamples.wires().get("ReadRefused without a hint"));
@@ -234,7 +236,7 @@ class WireSerializerTest {
 
     /** Flips, overwrites, truncates and joins message bytes. Each must cheaply decode to a message or a clear error. */
     @Test
-    void damagedBytesAreReadAsAMessageOrRefusedWithoutAllocatingMuch() {
+    void corruptBytesAreReadAsAMessageOrRefusedWithoutAllocatingMuch() {
         long seed = Long.getLong("fuzz.seed", System.nanoTime());
         Random random = new Random(seed);
         SerializerWithStringManifest[] serializers = {serializer, new RecordSerializer()};

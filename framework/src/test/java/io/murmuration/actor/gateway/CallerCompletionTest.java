@@ -49,11 +49,11 @@ class CallerCompletionTest {
         Propose propose = fixture.next("n2", Propose.class);
         Reply reply = new Reply.Replied(text("6"));
         List<Outcome> both = List.of(new Outcome(2, 102, reply), new Outcome(3, 103, new Reply.Replied(text("12"))));
-        fixture.answer("n2", new Outcomes(propose.life(), propose.session(), both));
+        fixture.answer("n2", new Outcomes(propose.gatewayId(), propose.session(), both));
     }
 
     @Test
-    void whoWaitsForWhatIsAnsweredInTheSameMessageGetsIt() {
+    void callbackCanWaitForAnotherReplyOfTheSameMessage() {
         GatewayFixture fixture = new GatewayFixture(KIT, new GatewayFixture.TextCodec()).inSession();
         CompletableFuture<Long> second = new CompletableFuture<>();
         CompletionStage<Long> both = fixture.replica.ask(new Add(5)).thenApply(sum -> sum + result(second));
@@ -65,7 +65,7 @@ class CallerCompletionTest {
     }
 
     @Test
-    void whoseReplyMakesTheCodecFailIsToldSoAndTheOthersTheirs() {
+    void replyThatBreaksTheCodecFailsOnlyItsOwnCaller() {
         GatewayFixture fixture = new GatewayFixture(KIT, new GatewayFixture.TextCodec() {
                     @Override
                     public Object decode(Encoded encoded) {
@@ -87,7 +87,7 @@ class CallerCompletionTest {
 
     /** Outside an event loop, nothing detects that a thread is blocked. */
     @Test
-    void eachMayWaitForTheNextOnAPool() throws Exception {
+    void callbacksOnAThreadPoolCanWaitForEachOther() throws Exception {
         ExecutorService pool = Executors.newCachedThreadPool();
         try {
             CompletionDispatcher completions = new CompletionDispatcher(pool);
@@ -112,12 +112,12 @@ class CallerCompletionTest {
     }
 
     @Test
-    void aReadersCodeDoesNotHoldUpTheMachine() {
+    void readCallbackDoesNotBlockTheMachine() {
         GatewayFixture fixture = new GatewayFixture(KIT, new GatewayFixture.TextCodec()).up();
         CompletableFuture<Long> later = new CompletableFuture<>();
         CompletionStage<Long> read = fixture.replica.<Long>read(sum -> sum).thenApply(sum -> sum + result(later));
         ReadIndex asked = fixture.next("n2", ReadIndex.class);
-        fixture.answer("n2", new ReadReady(asked.life(), asked.id(), 17));
+        fixture.answer("n2", new ReadReady(asked.gatewayId(), asked.id(), 17));
 
         fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().read(5L, 17);
         later.complete(2L);
@@ -126,7 +126,7 @@ class CallerCompletionTest {
     }
 
     @Test
-    void whoAsksForTheStatusDoesNotHoldUpTheGateway() {
+    void statusCallbackDoesNotBlockTheGateway() {
         GatewayFixture fixture = new GatewayFixture(KIT, new GatewayFixture.TextCodec());
         CompletionStage<Throwable> asked = fixture.replica
                 .status()
@@ -137,7 +137,7 @@ class CallerCompletionTest {
 
     /** Slow callbacks may occupy all their threads, because actors and the journal use others. */
     @Test
-    void whoeverBlocksTakesNoThreadOfPekkos() {
+    void blockedCallbacksDoNotOccupyPekkosDispatcher() {
         CountDownLatch end = new CountDownLatch(1);
         try {
             CompletionDispatcher completions = new CompletionDispatcher(CompletionDispatcher.threads(KIT.system()));
@@ -159,7 +159,7 @@ class CallerCompletionTest {
 
     /** All timeouts of futures in a process share one thread. */
     @Test
-    void whoAsksForTheStatusOfAGatewayThatHangsDoesNotHoldUpTheNext() {
+    void blockedStatusCallbackOfAStalledGatewayDoesNotDelayTheNextStatus() {
         GatewayFixture fixture = new GatewayFixture(KIT, new GatewayFixture.TextCodec());
         ActorRef<GatewayMessage> hangs =
                 KIT.createTestProbe(GatewayMessage.class).ref();
@@ -183,7 +183,7 @@ class CallerCompletionTest {
     }
 
     @Test
-    void whoComesWhenTheGatewayHasStoppedIsToldSo() {
+    void askOnAStoppedGatewayFailsAsClosed() {
         GatewayFixture fixture = new GatewayFixture(KIT, new GatewayFixture.TextCodec());
         KIT.stop(fixture.gateway);
 

@@ -221,7 +221,7 @@ public final class GatewayFixture {
             Map<String, TestProbe<Wire>> logs, Map<String, TestProbe<Wire>> gateways, Map<String, String> places)
             implements OutboundRoutes {
         @Override
-        public void told(String node, String address) {
+        public void learnAddress(String node, String address) {
             places.put(node, address);
         }
 
@@ -279,7 +279,7 @@ public final class GatewayFixture {
         up();
         var first = replica.ask(new Add(1));
         ClientRpc.Open open = next("n2", ClientRpc.Open.class);
-        answer("n2", new ClientRpc.Opened(open.life(), 40));
+        answer("n2", new ClientRpc.Opened(open.gatewayId(), 40));
         reply(next("n2", ClientRpc.Propose.class), 1, new Reply.Replied(text("1")));
         first.toCompletableFuture().join();
         return this;
@@ -298,10 +298,11 @@ public final class GatewayFixture {
         gateway.tell(new Wire(groupId, new Peer(from, new UUID(3, 4)), answer));
     }
 
-    public void reply(ClientRpc.Propose to, long serial, Reply reply) {
+    public void reply(ClientRpc.Propose to, long sequence, Reply reply) {
         answer(
                 "n2",
-                new ClientRpc.Outcomes(to.life(), to.session(), List.of(new Outcome(serial, 100 + serial, reply))));
+                new ClientRpc.Outcomes(
+                        to.gatewayId(), to.session(), List.of(new Outcome(sequence, 100 + sequence, reply))));
     }
 
     public static Encoded text(String text) {

@@ -53,7 +53,7 @@ class GatewayQueryTest {
     /** Confirms a read as the leader does, and carries it out as the Machine does. */
     private void read(Object state, long index) {
         ReadIndex read = fixture.next("n2", ReadIndex.class);
-        fixture.answer("n2", new ReadReady(read.life(), read.id(), index));
+        fixture.answer("n2", new ReadReady(read.gatewayId(), read.id(), index));
         fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().read(state, index);
     }
 
@@ -70,7 +70,7 @@ class GatewayQueryTest {
     }
 
     @Test
-    void whatAQueryThrowsIsItsAskersFailure() {
+    void exceptionOfAQueryFailsItsCaller() {
         fixture.up();
         CompletionStage<Long> over = fixture.replica.query(new Over("the limit"), TEN);
 
@@ -118,7 +118,7 @@ class GatewayQueryTest {
     }
 
     @Test
-    void tellsAnotherNodeWhatItsQueryThrew() {
+    void sendsTheExceptionOfAQueryToTheRemoteCaller() {
         fixture.up();
         asked(text("Over"), 5);
 
@@ -131,7 +131,7 @@ class GatewayQueryTest {
     }
 
     @Test
-    void tellsAnotherNodeThatItsQueryIsUnknown() {
+    void declinesAnUnknownQueryFromAnotherNode() {
         fixture.up();
 
         asked(text("Odd"), 5);
@@ -155,7 +155,7 @@ class GatewayQueryTest {
     }
 
     @Test
-    void aReplyThatCannotBeEncodedIsSaidToBeSo() {
+    void reportsAnUnencodableReplyToTheRemoteCaller() {
         fixture.up();
         asked(text("Sum"), 5);
 
@@ -167,7 +167,7 @@ class GatewayQueryTest {
     }
 
     @Test
-    void aReplyThatFitsIntoNoMessageIsSaidToBeSo() {
+    void reportsAnOversizedReplyToTheRemoteCaller() {
         GatewayFixture large = new GatewayFixture(KIT, new GatewayFixture.TextCodec() {
             @Override
             public Encoded encode(Object value) {
@@ -178,7 +178,7 @@ class GatewayQueryTest {
         large.gateway.tell(new Wire(large.groupId, new Peer("web", WEB), new Query(WEB, 5, text("Sum"), 10_000)));
 
         ReadIndex read = large.next("n2", ReadIndex.class);
-        large.answer("n2", new ReadReady(read.life(), read.id(), 17));
+        large.answer("n2", new ReadReady(read.gatewayId(), read.id(), 17));
         large.machine.expectMessageClass(MachineMessage.Read.class).reader().read(1L, 17);
 
         assertThat(large.told("web", Answer.class).reply())
@@ -188,7 +188,7 @@ class GatewayQueryTest {
 
     /** Otherwise each large reply would block the event loop. */
     @Test
-    void encodesAReplyWhereCallersCodeIsRun() {
+    void encodesAReplyOffTheEventLoop() {
         CompletableFuture<Boolean> onLoop = new CompletableFuture<>();
         GatewayFixture noting = new GatewayFixture(KIT, new GatewayFixture.TextCodec() {
             @Override
@@ -200,7 +200,7 @@ class GatewayQueryTest {
         noting.up();
         noting.gateway.tell(new Wire(noting.groupId, new Peer("web", WEB), new Query(WEB, 5, text("Sum"), 10_000)));
         ReadIndex read = noting.next("n2", ReadIndex.class);
-        noting.answer("n2", new ReadReady(read.life(), read.id(), 17));
+        noting.answer("n2", new ReadReady(read.gatewayId(), read.id(), 17));
 
         // A Machine with slow queries does not run on an event loop either.
         noting.machine.expectMessageClass(MachineMessage.Read.class).reader().read(1L, 17);
@@ -234,7 +234,7 @@ class GatewayQueryTest {
     }
 
     @Test
-    void refusesWhatIsOpenWhenTheGroupIsClosed() {
+    void refusesInFlightQueriesWhenTheGroupIsClosed() {
         fixture.up();
         asked(text("Sum"), 5);
         assertThat(fixture.next("n2", ReadIndex.class)).isNotNull();
@@ -245,7 +245,7 @@ class GatewayQueryTest {
     }
 
     @Test
-    void learnsWhereItsAskerIsAlsoWhileItKnowsNoGroup() {
+    void learnsAClientsAddressEvenBeforeItKnowsTheGroup() {
         fixture.gateway.tell(new Wire(null, new Peer("web", WEB), new IsAt(WEB, "10.0.0.9:25520")));
 
         asked(text("Sum"), 5);
@@ -267,19 +267,19 @@ class GatewayQueryTest {
         CompletionStage<Long> sum = clientNode().query(new Sum(3));
 
         Query query = fixture.told("n3", Query.class);
-        fixture.answer("n3", new Answer(query.life(), query.id(), 17, new Reply.Replied(text("43"))));
+        fixture.answer("n3", new Answer(query.gatewayId(), query.id(), 17, new Reply.Replied(text("43"))));
 
         assertThat(query.query()).isEqualTo(text("Sum[plus=3]"));
-        assertThat(query.patienceMillis()).isBetween(1L, 10_000L);
+        assertThat(query.timeoutMillis()).isBetween(1L, 10_000L);
         assertThat(result(sum)).isEqualTo(43);
     }
 
     @Test
-    void aClientIsToldWhatTheQueryThrewElsewhere() {
+    void clientReceivesTheExceptionOfARemoteQuery() {
         CompletionStage<Long> sum = clientNode().query(new Sum(3));
         Query query = fixture.told("n3", Query.class);
 
-        fixture.answer("n3", new Answer(query.life(), query.id(), 0, new Reply.Declined("It threw X: y.")));
+        fixture.answer("n3", new Answer(query.gatewayId(), query.id(), 0, new Reply.Declined("It threw X: y.")));
 
         assertThat(failure(sum))
                 .isInstanceOf(NotAppliedException.QueryFailed.class)
@@ -287,17 +287,17 @@ class GatewayQueryTest {
     }
 
     @Test
-    void aClientIsToldThatTheReplyIsLost() {
+    void clientQueryFailsIfItsReplyIsLostOrUndecodable() {
         GatewayClient client = clientNode();
         CompletionStage<Long> unsent = client.query(new Sum(1));
         Query first = fixture.told("n3", Query.class);
-        fixture.answer("n3", new Answer(first.life(), first.id(), 17, new Reply.Unencodable("Too large.")));
+        fixture.answer("n3", new Answer(first.gatewayId(), first.id(), 17, new Reply.Unencodable("Too large.")));
         CompletionStage<Long> unreadable = client.query(new Sum(2));
         Query second = fixture.told("n2", Query.class);
-        fixture.answer("n2", new Answer(second.life(), second.id(), 17, new Reply.Replied(text("four"))));
+        fixture.answer("n2", new Answer(second.gatewayId(), second.id(), 17, new Reply.Replied(text("four"))));
         CompletionStage<Long> odd = client.query(new Sum(2));
         Query third = fixture.told("n3", Query.class);
-        fixture.answer("n3", new Answer(third.life(), third.id(), 17, new Reply.Forgotten()));
+        fixture.answer("n3", new Answer(third.gatewayId(), third.id(), 17, new Reply.Forgotten()));
 
         assertThat(failure(unsent))
                 .isInstanceOf(NotAppliedException.QueryFailed.class)

@@ -70,7 +70,7 @@ class GatewayTest {
     }
 
     @Test
-    void completesAnAskWithTheDecodedReplyWhereItWasRead() {
+    void completesAnAskWithTheDecodedReplyOnTheEventLoop() {
         // The loops of the shared system take no callbacks for a while after another test has blocked one.
         ActorTestKit own = ActorTestKit.create();
         try {
@@ -87,7 +87,7 @@ class GatewayTest {
                 .thenApply(sum -> sum + " on " + Thread.currentThread().getName());
 
         Open open = fixture.next("n2", Open.class);
-        fixture.answer("n2", new Opened(open.life(), 40));
+        fixture.answer("n2", new Opened(open.gatewayId(), 40));
         Propose propose = fixture.next("n2", Propose.class);
         assertThat(propose.proposals())
                 .singleElement()
@@ -120,14 +120,14 @@ class GatewayTest {
     }
 
     @Test
-    void speaksAsItsLifeInTheGroup() {
+    void messagesCarryTheGroupIdAndTheGatewayInstanceId() {
         fixture.up();
         assertThat(fixture.replica.ask(new Add(5))).isNotCompleted();
 
         Wire wire = fixture.logs.get("n2").receiveMessage();
 
         assertThat(wire.group()).isEqualTo(fixture.groupId);
-        assertThat(wire.from()).isEqualTo(new Peer("n1", ((Open) wire.body()).life()));
+        assertThat(wire.from()).isEqualTo(new Peer("n1", ((Open) wire.body()).gatewayId()));
     }
 
     @Test
@@ -144,7 +144,7 @@ class GatewayTest {
 
     /** Different actors report that the replica has stopped and who led, in either order. */
     @Test
-    void anElectionThatHasBeenStoppedSaysNothingOfWhoLeads() {
+    void ignoresALeaderNotificationAfterTheReplicaHasStopped() {
         fixture.up();
         fixture.gateway.tell(new GatewayMessage.ReplicaDown("stopped", "It differs from a majority."));
         fixture.gateway.tell(new GatewayMessage.LeaderIs(2, "n1"));
@@ -155,7 +155,7 @@ class GatewayTest {
     }
 
     @Test
-    void sendsWhatComesTogetherInOneMessage() {
+    void batchesQueuedCommandsIntoOneMessage() {
         fixture.up();
         List<CompletionStage<Long>> asked = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
@@ -163,7 +163,7 @@ class GatewayTest {
         }
         Open open = fixture.next("n2", Open.class);
 
-        fixture.answer("n2", new Opened(open.life(), 40));
+        fixture.answer("n2", new Opened(open.gatewayId(), 40));
 
         Propose propose = fixture.next("n2", Propose.class);
         assertThat(propose.proposals()).hasSize(100);
@@ -171,7 +171,7 @@ class GatewayTest {
     }
 
     @Test
-    void dropsWhatIsSaidOfAnotherGroup() {
+    void dropsMessagesOfAnotherGroup() {
         fixture.inSession();
         CompletionStage<Long> asked = fixture.replica.ask(new Add(5));
         Propose propose = fixture.next("n2", Propose.class);
@@ -180,14 +180,14 @@ class GatewayTest {
         fixture.gateway.tell(new Wire(
                 new UUID(8, 8),
                 new Peer("n2", new UUID(3, 4)),
-                new Outcomes(propose.life(), propose.session(), List.of(new Outcome(2, 102, wrong)))));
+                new Outcomes(propose.gatewayId(), propose.session(), List.of(new Outcome(2, 102, wrong)))));
         fixture.reply(propose, 2, new Reply.Replied(text("6")));
 
         assertThat(result(asked)).isEqualTo(6);
     }
 
     @Test
-    void tellsARejectionWithItsReasonAndIndex() {
+    void reportsARejectionWithItsReasonAndIndex() {
         fixture.inSession();
         CompletionStage<Long> asked = fixture.replica.ask(new Add(5));
 
@@ -200,7 +200,7 @@ class GatewayTest {
     }
 
     @Test
-    void saysThatTheReplyIsLostIfItCannotBeEncodedThereOrDecodedHere() {
+    void failsWithReplyLostIfTheReplyCannotBeEncodedOrDecoded() {
         fixture.inSession();
         CompletionStage<Long> there = fixture.replica.ask(new Add(5));
         fixture.reply(fixture.next("n2", Propose.class), 2, new Reply.Unencodable("No serializer takes Receipt."));
@@ -217,7 +217,7 @@ class GatewayTest {
     }
 
     @Test
-    void endsAtTheDeadlineWithoutBeingAskedAgain() {
+    void unansweredAskFailsAtItsDeadline() {
         CompletionStage<Long> early = fixture.replica.ask(new Add(5), Duration.ofMillis(100));
         assertThat(failure(early)).isInstanceOf(NotAppliedException.NoLeader.class);
 
@@ -229,7 +229,7 @@ class GatewayTest {
     }
 
     @Test
-    void saysWhyTheReplicaHasStoppedUntilACommandIsAnswered() {
+    void errorsNameTheReplicasLastFailureUntilACommandSucceeds() {
         GatewayFixture failing = new GatewayFixture(KIT, new GatewayFixture.TextCodec()).inSession();
         failing.gateway.tell(new GatewayMessage.ReplicaDown("stopped", "The fold of Add burns."));
         failing.up();
@@ -237,7 +237,7 @@ class GatewayTest {
         assertThat(failure(failing.replica.ask(new Add(5), Duration.ofMillis(100))))
                 .hasMessageEndingWith("since this node's replica stopped: The fold of Add burns.");
         assertThat(failing.next("n2", Propose.class).proposals()).hasSize(1);
-        assertThat(result(failing.replica.status()).why())
+        assertThat(result(failing.replica.status()).problem())
                 .endsWith("restarted after it had stopped: The fold of Add burns.");
 
         CompletionStage<Long> asked = failing.replica.ask(new Add(7));
@@ -248,7 +248,7 @@ class GatewayTest {
     }
 
     @Test
-    void refusesWhatCannotBeAskedThroughTheStage() {
+    void unsupportedOrOversizedCommandFailsTheReturnedStage() {
         assertThat(failure(fixture.replica.ask(new Strange())))
                 .isInstanceOf(NotAppliedException.Unsupported.class)
                 .hasMessage("No fold for GatewayFixture.Strange in group bank; add .on(Strange.class, ...).");
@@ -280,7 +280,7 @@ class GatewayTest {
 
     @Test
     @SuppressWarnings("NullAway") // the null is the point
-    void refusesWhatIsNoAskAtOnce() {
+    void nullCommandOrNonPositiveTimeoutThrowsAtOnce() {
         assertThatThrownBy(() -> fixture.replica.ask((Command<Long>) null))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> fixture.replica.ask(new Add(1), Duration.ZERO))
@@ -304,7 +304,7 @@ class GatewayTest {
     }
 
     @Test
-    void tellsTheCallerAloneWhatItsFunctionThrew() {
+    void exceptionOfAReadFunctionFailsOnlyItsCaller() {
         fixture.up();
         CompletionStage<Long> bad = fixture.replica.read(sum -> {
             throw new IllegalStateException("mine");
@@ -340,7 +340,7 @@ class GatewayTest {
     }
 
     @Test
-    void readsLocallyWithoutAskingAnybodyAndFailsAtOnceWithoutAReplica() {
+    void localReadNeedsNoLeaderAndFailsAtOnceWithoutAReplica() {
         assertThat(failure(fixture.replica.readLocal(sum -> sum))).isInstanceOf(NotAppliedException.Closed.class);
         fixture.up();
 
@@ -353,7 +353,7 @@ class GatewayTest {
     }
 
     @Test
-    void putsTheStatusTogetherFromTheFour() {
+    void assemblesTheStatusFromElectionLogMachineAndSnapshots() {
         fixture.up();
         CompletionStage<Status> status = fixture.replica.status();
         Members members = Members.voting(List.of(new Peer("n1", new UUID(0, 1)), new Peer("n2", new UUID(0, 2))));
@@ -410,7 +410,7 @@ class GatewayTest {
     }
 
     @Test
-    void givesTheStatusWithWhatIsThereWithinTwoSeconds() throws Exception {
+    void returnsAPartialStatusWhenActorsDoNotRespond() throws Exception {
         fixture.up();
         CompletionStage<Status> status = fixture.replica.status();
 
@@ -421,11 +421,11 @@ class GatewayTest {
 
         Status partial = status.toCompletableFuture().get(30, TimeUnit.SECONDS);
         assertThat(partial.role()).isEqualTo("leader");
-        assertThat(partial.why()).contains("Log, Machine, Snapshots");
+        assertThat(partial.problem()).contains("Log, Machine, Snapshots");
     }
 
     @Test
-    void explainsWithWhatIsThereWithinTwoSeconds() throws Exception {
+    void returnsAPartialExplanationWhenActorsDoNotRespond() throws Exception {
         fixture.up();
         CompletionStage<Explanation> explained = fixture.replica.explain();
 
@@ -450,24 +450,24 @@ class GatewayTest {
 
         Explanation explained = result(fixture.replica.explain());
 
-        assertThat(explained.words()).isEqualTo("Waiting for n2 and n3 to be started.");
+        assertThat(explained.describe()).isEqualTo("Waiting for n2 and n3 to be started.");
         assertThat(explained.findings()).extracting(Finding::kind).containsExactly(Finding.Kind.REPLICA_DOWN);
-        assertThat(explained.well()).isFalse();
+        assertThat(explained.isHealthy()).isFalse();
     }
 
     @Test
-    void saysWhyTheReplicaDoesNotRun() {
+    void statusReportsWhyTheReplicaIsDown() {
         fixture.gateway.tell(new GatewayMessage.ReplicaDown("founding", "Waiting for n2 and n3 to be started."));
 
         Status status = result(fixture.replica.status());
 
         assertThat(status.role()).isEqualTo("founding");
-        assertThat(status.why()).isEqualTo("Waiting for n2 and n3 to be started.");
+        assertThat(status.problem()).isEqualTo("Waiting for n2 and n3 to be started.");
         assertThat(status.groupId()).isEmpty();
     }
 
     @Test
-    void saysClosedOnceClosed() {
+    void failsPendingAndLaterRequestsAsClosedOnceClosed() {
         fixture.up();
         CompletionStage<Long> read = fixture.replica.read(sum -> sum);
         fixture.gateway.tell(new GatewayMessage.Close("The node is leaving.", false));
@@ -479,7 +479,7 @@ class GatewayTest {
     }
 
     @Test
-    void saysClosedOfWhatNeverLeftWhenItStops() {
+    void failsUnsentCommandsAsClosedWhenItStops() {
         CompletionStage<Long> waiting = fixture.replica.ask(new Add(5));
         assertThat(result(fixture.replica.status()).role()).isEqualTo("recovering"); // so the ask has been read
 
@@ -489,7 +489,7 @@ class GatewayTest {
     }
 
     @Test
-    void tellsAllWhoWaitWhyItEnds() {
+    void failsAllPendingRequestsWithTheShutdownReason() {
         CompletionStage<Long> waiting = fixture.replica.ask(new Add(5));
         CompletionStage<Long> read = fixture.replica.read(sum -> sum);
 
@@ -504,7 +504,7 @@ class GatewayTest {
     }
 
     @Test
-    void forgetsNobodyWhenItStopsWithMessagesInItsMailbox() throws Exception {
+    void completesEveryRequestWhenItStopsWithMessagesInItsMailbox() throws Exception {
         fixture.inSession();
         CompletionStage<Long> first = fixture.replica.ask(new Add(6));
         Propose propose = fixture.next("n2", Propose.class);
@@ -530,7 +530,7 @@ class GatewayTest {
     }
 
     @Test
-    void whatIsDecidedIsToldAlsoWhenItStopsWhileCallersAreTold() throws Exception {
+    void deliversAReceivedReplyEvenIfItStopsWhileDecodingIt() throws Exception {
         CountDownLatch decoding = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
         GatewayFixture slow = new GatewayFixture(KIT, new GatewayFixture.TextCodec() {
@@ -557,7 +557,7 @@ class GatewayTest {
     }
 
     @Test
-    void refusesAtOnceWhatIsAskedMoreQuicklyThanItReads() throws Exception {
+    void failsAsOverloadedAtOnceWhenItsInboxIsFull() throws Exception {
         fixture.inSession();
         CountDownLatch goOn = new CountDownLatch(1);
         holdUp(new CountDownLatch(1), goOn);
@@ -609,6 +609,6 @@ class GatewayTest {
 
     private void confirm(long index) {
         ReadIndex asked = fixture.next("n2", ReadIndex.class);
-        fixture.answer("n2", new ReadReady(asked.life(), asked.id(), index));
+        fixture.answer("n2", new ReadReady(asked.gatewayId(), asked.id(), index));
     }
 }

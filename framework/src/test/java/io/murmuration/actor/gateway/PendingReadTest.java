@@ -91,7 +91,7 @@ final class PendingReadTest {
     }
 
     @Test
-    void anUnconfirmedReadAlsoHearsOfAStuckMachine() {
+    void timeoutOfAnUnconfirmedReadAlsoNamesAStalledMachine() {
         spend(Kind.IDLE, 100);
         assertThat(why(false)).isEqualTo("No leader.");
 
@@ -100,7 +100,7 @@ final class PendingReadTest {
     }
 
     @Test
-    void aRemoteCallerIsToldOnceAfterHalfOfItsTime() {
+    void delayIsReportedToARemoteCallerOnceAfterHalfOfItsTimeout() {
         handOver(9, 9);
         spend(Kind.READING, 499);
         assertThat(read.reportDelay("bank", activity, true, now)).isTrue();

@@ -84,7 +84,7 @@ class WatchGatewayTest {
     }
 
     @Test
-    void asksForMoreOnlyWhenMoreIsWanted() {
+    void fetchesMoreChangesOnlyOnDemand() {
         SinkQueueWithCancel<Changed> queue = run(fixture.replica.watch(5));
         Question.Changes first = asked(Question.Changes.class);
         assertThat(first.from()).isEqualTo(5);
@@ -99,7 +99,7 @@ class WatchGatewayTest {
     }
 
     @Test
-    void fixesWhereItBeginsBeforeAnythingIsWanted() {
+    void fixesItsStartIndexBeforeThereIsDemand() {
         fixture.replica.watch().runWith(Sink.asPublisher(AsPublisher.WITHOUT_FANOUT), KIT.system());
         answer(asked(Question.Position.class), 8);
         fixture.machine.expectNoMessage(SHORT);
@@ -112,7 +112,7 @@ class WatchGatewayTest {
     }
 
     @Test
-    void beginsWhereItIsRunHoweverLateItsThreadIs() {
+    void fixesItsStartIndexAtMaterializationEvenIfItsDispatcherIsBusy() {
         CountDownLatch late = new CountDownLatch(1);
         KIT.system().dispatchers().lookup(DispatcherSelector.fromConfig("late")).execute(() -> await(late));
 
@@ -137,7 +137,7 @@ class WatchGatewayTest {
     }
 
     @Test
-    void fetchesNoStateBeforeItIsWanted() {
+    void fetchesNoStateBeforeThereIsDemand() {
         fixture.replica.watchStates().runWith(Sink.asPublisher(AsPublisher.WITHOUT_FANOUT), KIT.system());
 
         fixture.machine.expectNoMessage(SHORT);
@@ -173,7 +173,7 @@ class WatchGatewayTest {
     }
 
     @Test
-    void asksTheNextMachineWhatTheLastOneTookWithIt() {
+    void resendsAPendingWatchRequestToTheRestartedMachine() {
         SinkQueueWithCancel<Changed> queue = run(fixture.replica.watch(5));
         Question lost = asked(Question.Changes.class);
 
@@ -192,7 +192,7 @@ class WatchGatewayTest {
     }
 
     @Test
-    void whatIsAskedWhileTheReplicaIsDownWaitsForIt() {
+    void watchStartedWhileTheReplicaIsDownWaitsForIt() {
         fixture.gateway.tell(new GatewayMessage.ReplicaDown("recovering", "Its journal is being read."));
         SinkQueueWithCancel<Indexed<Long>> queue = run(fixture.replica.watchStates());
         CompletionStage<?> first = queue.pull();
@@ -211,7 +211,7 @@ class WatchGatewayTest {
     }
 
     @Test
-    void tellsASlowReaderFromOneThatBeganTooEarlyAndFromASnapshot() {
+    void distinguishesASlowSubscriberFromACompactedIndex() {
         assertThat(endAfter(List.of(), new Told.Forgotten(5, 20, true))).isInstanceOf(WatchException.Compacted.class);
         assertThat(endAfter(List.of(at(5)), new Told.Forgotten(6, 20, true)))
                 .isInstanceOf(WatchException.SlowSubscriber.class);
@@ -235,7 +235,7 @@ class WatchGatewayTest {
     }
 
     @Test
-    void tellsTheNewestOfTheGroupAndSkipsWhatWasInBetween() {
+    void groupWatchEmitsTheLatestLeaderAndMembersWithoutDuplicates() {
         Peer n2 = new Peer("n2", new UUID(0, 2));
         Peer n3 = new Peer("n3", new UUID(0, 3));
         SinkQueueWithCancel<GroupChange> queue = run(fixture.replica.watchGroup());
@@ -269,7 +269,7 @@ class WatchGatewayTest {
     }
 
     @Test
-    void refusesWhatCannotBeWatched() {
+    void refusesAWatchIfHistoryIsDisabledOrTheIndexIsInvalid() {
         WatchStreams<Long> off = new WatchStreams<>("bank", fixture.gateway, 0);
 
         assertThatThrownBy(off::changes)

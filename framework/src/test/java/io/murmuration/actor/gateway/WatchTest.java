@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests streams on a single-node group with real actors, Pekko's test journal and no remoting. */
 class WatchTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String LARGE = "x".repeat(100_000);
     private static final AtomicInteger FAILURES = new AtomicInteger();
     private static final ActorTestKit KIT = ActorTestKit.create("watch", config());
@@ -96,7 +96,7 @@ class WatchTest {
     }
 
     private static void tell(Replica<Long> replica, Change command) {
-        result(replica.ask(command, PATIENCE).handle((reply, refused) -> "done"));
+        result(replica.ask(command, TIMEOUT).handle((reply, refused) -> "done"));
     }
 
     /** A reader that asks for one element at a time. */
@@ -162,14 +162,14 @@ class WatchTest {
     }
 
     @Test
-    void beginsWithTheNextCommandUnlessToldOtherwise() {
+    void startsAtTheNextCommandByDefault() {
         Replica<Long> replica = start("next");
         tell(replica, new Add(5));
         SinkQueueWithCancel<Changed> all = run(replica.watch());
 
         CompletionStage<Optional<Changed>> first = all.pull();
         // The start of the stream is not observable from outside.
-        Awaitility.await().atMost(PATIENCE).until(() -> {
+        Awaitility.await().atMost(TIMEOUT).until(() -> {
             tell(replica, new Add(7));
             return first.toCompletableFuture().isDone();
         });
@@ -178,7 +178,7 @@ class WatchTest {
     }
 
     @Test
-    void saysWhatIsLeftWhenItBeginsTooEarly() {
+    void watchFromACompactedIndexFailsWithTheOldestAvailableIndex() {
         Replica<Long> replica = start("compacted");
         for (int each = 0; each < 20; each++) {
             tell(replica, new Put(LARGE));
@@ -194,7 +194,7 @@ class WatchTest {
     }
 
     @Test
-    void endsAReaderThatIsTooSlowWithoutAGapInFrontOfTheEnd() {
+    void slowSubscriberFailsWithoutSkippingACommandFirst() {
         Replica<Long> replica = start("slow");
         SinkQueueWithCancel<Changed> slow = run(replica.watch(1));
         tell(replica, new Put(LARGE));
@@ -241,7 +241,7 @@ class WatchTest {
     }
 
     @Test
-    void goesOnWhereItWasWhenTheReplicaStartsAnewInItsPlace() {
+    void continuesAtItsPositionWhenTheReplicaRestarts() {
         Replica<Long> replica = start("anew");
         SinkQueueWithCancel<Changed> all = run(replica.watch(1));
         SinkQueueWithCancel<Indexed<Long>> states = run(replica.watchStates());
@@ -272,7 +272,7 @@ class WatchTest {
     }
 
     @Test
-    void showsWhoLeadsAndWhoBelongsToTheGroup() {
+    void groupWatchReportsTheLeaderAndTheMembers() {
         Replica<Long> replica = start("who");
         SinkQueueWithCancel<GroupChange> changes = run(replica.watchGroup());
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a single-node group with real actors, Pekko's test journal and no remoting. */
 class GroupActorTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final AtomicInteger FAILURES = new AtomicInteger();
 
     sealed interface Change extends Command<Long> {}
@@ -113,20 +113,19 @@ class GroupActorTest {
 
     @Test
     void servesCommandsAndLinearizableReadsWithoutAnAddress() {
-        assertThat(result(replica.ask(new Add(5), PATIENCE))).isEqualTo(5);
+        assertThat(result(replica.ask(new Add(5), TIMEOUT))).isEqualTo(5);
 
-        assertThat(result(replica.readIndexed(count -> count, PATIENCE)).value())
-                .isEqualTo(5);
-        Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
+        assertThat(result(replica.readIndexed(count -> count, TIMEOUT)).value()).isEqualTo(5);
+        Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
             Status status = result(replica.status());
             assertThat(status.role()).isEqualTo("leader");
-            assertThat(status.why()).isNull();
+            assertThat(status.problem()).isNull();
         });
     }
 
     @Test
-    void whatHangsInUsersCodeHangsInTheMachineAlone() throws InterruptedException {
-        result(replica.ask(new Add(5), PATIENCE));
+    void blockedUserCodeStallsOnlyTheMachine() throws InterruptedException {
+        result(replica.ask(new Add(5), TIMEOUT));
         CountDownLatch reading = new CountDownLatch(1);
         CountDownLatch mayEnd = new CountDownLatch(1);
         CompletionStage<Indexed<Long>> hanging = replica.readLocal(count -> {
@@ -148,8 +147,8 @@ class GroupActorTest {
 
     /** The application's pool has one thread here, which may be blocked on a database. */
     @Test
-    void tellsItsStatusWhileThePoolOfAllActorsIsBlocked() throws InterruptedException {
-        result(replica.ask(new Add(5), PATIENCE));
+    void reportsItsStatusWhileTheDefaultDispatcherIsBlocked() throws InterruptedException {
+        result(replica.ask(new Add(5), TIMEOUT));
         CountDownLatch mayEnd = poolIsBlocked();
 
         String role = result(replica.status()).role();
@@ -174,7 +173,7 @@ class GroupActorTest {
     }
 
     @Test
-    void whoHearsThatThereWasNothingToStopMayStartIt() throws InterruptedException {
+    void groupCanBeStartedFromTheCallbackOfAStopThatFoundNothing() throws InterruptedException {
         Murmuration node = Murmuration.get(kit.system());
         CountDownLatch mayStop = poolIsBlocked();
         CompletionStage<Replica<Long>> started =
@@ -188,8 +187,8 @@ class GroupActorTest {
     /** By its own limits alone it would take a snapshot every 32 MiB. */
     @Test
     void takesASnapshotWhereTheMemoryOfAllGroupsIsScarce() {
-        Awaitility.await().atMost(PATIENCE).until(() -> {
-            result(replica.ask(new Pad(new byte[100 << 10]), PATIENCE));
+        Awaitility.await().atMost(TIMEOUT).until(() -> {
+            result(replica.ask(new Pad(new byte[100 << 10]), TIMEOUT));
             return result(replica.status()).snapshot() > 0;
         });
     }
@@ -202,34 +201,34 @@ class GroupActorTest {
     }
 
     @Test
-    void startsAnewFromItsStoreWhenAnActorFails() {
-        result(replica.ask(new Add(5), PATIENCE));
+    void restartsFromItsStoreWhenAnActorFails() {
+        result(replica.ask(new Add(5), TIMEOUT));
         FAILURES.set(1);
 
-        result(replica.ask(new Poison(), PATIENCE));
+        result(replica.ask(new Poison(), TIMEOUT));
 
-        assertThat(result(replica.ask(new Add(1), PATIENCE))).isEqualTo(6);
+        assertThat(result(replica.ask(new Add(1), TIMEOUT))).isEqualTo(6);
         MemoryBudget.Part third = NodeMemoryBudget.of(kit.system()).join();
         Awaitility.await("its former Log and Machine keep nothing")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> third.adjust(1 << 20) == (1 << 20) / 3);
     }
 
     @Test
-    void keepsNothingOfWhatItStartedFrom() {
+    void releasesTheRecoveredStateAndEntriesAfterCompaction() {
         // No cache of Longs holds this one.
-        result(replica.ask(new Add(1_000_000), PATIENCE));
+        result(replica.ask(new Add(1_000_000), TIMEOUT));
         replica.requestSnapshot();
-        Awaitility.await().atMost(PATIENCE).until(() -> result(replica.status()).snapshot() > 0);
+        Awaitility.await().atMost(TIMEOUT).until(() -> result(replica.status()).snapshot() > 0);
         ORIGINS.clear();
         FAILURES.set(1);
-        result(replica.ask(new Poison(), PATIENCE));
+        result(replica.ask(new Poison(), TIMEOUT));
         assertThat(ORIGINS).hasSizeGreaterThan(1);
 
         replica.requestSnapshot();
 
         Awaitility.await("the log has dropped what the snapshot holds, and nobody else keeps it")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> {
                     System.gc();
                     return ORIGINS.stream().allMatch(origin -> origin.refersTo(null));
@@ -237,7 +236,7 @@ class GroupActorTest {
     }
 
     @Test
-    void tellsWhoStartsItThatTheNodeHasTooLittleMemoryForGroups() {
+    void startThrowsIfTheNodeHasTooLittleMemoryForGroups() {
         Config little =
                 ConfigFactory.parseString(NodeMemoryBudget.KEY + " = 1 KiB").withFallback(config());
         ActorTestKit other = ActorTestKit.create(little);
@@ -249,8 +248,8 @@ class GroupActorTest {
     }
 
     @Test
-    void endsWithItsGatewayAndSaysSo() {
-        result(replica.ask(new Add(5), PATIENCE));
+    void groupIsReportedAsFailedWhenItsGatewayStops() {
+        result(replica.ask(new Add(5), TIMEOUT));
         ActorRef<Object> gateway = ActorRefResolver.get(kit.system())
                 .resolveActorRef("pekko://" + kit.system().name() + "/system/murmuration/alone~/gateway");
         assertThat(Murmuration.get(kit.system()).failed()).isEmpty();
@@ -258,10 +257,10 @@ class GroupActorTest {
         Adapter.toClassic(kit.system()).stop(Adapter.toClassic(gateway));
 
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(Murmuration.get(kit.system()).failed()).containsExactly("alone"));
-        assertThatThrownBy(() -> result(replica.ask(new Add(1), PATIENCE)))
+        assertThatThrownBy(() -> result(replica.ask(new Add(1), TIMEOUT)))
                 .hasCauseInstanceOf(NotAppliedException.Closed.class);
     }
 }

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests one of three nodes, with real actors, after its disk was lost or corrupted. The test plays the other nodes. */
 class LostDiskTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final UUID GROUP = new UUID(7, 7);
     private static final Peer N2 = new Peer("n2", new UUID(0, 2));
     private static final Peer N3 = new Peer("n3", new UUID(0, 3));
@@ -95,7 +95,7 @@ class LostDiskTest {
 
     private static Status await(Replica<Long> replica, String role) {
         return Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> result(replica.status()), status -> status.role().equals(role));
     }
 
@@ -110,7 +110,7 @@ class LostDiskTest {
     }
 
     @Test
-    void aNodeThatLostItsDiskSaysSoOnceToTheOperatorAndAlwaysToWhoAsks() {
+    void wipedNodeWarnsOnceAndExplainsItselfInItsStatusAndReadErrors() {
         Replica<Long> replica = start("lost");
         await(replica, "founding");
 
@@ -118,11 +118,11 @@ class LostDiskTest {
                 .withOccurrences(1)
                 .expect(KIT.system(), () -> {
                     for (int again = 0; again < 5; again++) {
-                        say("lost", N2, new FoundingRpc.Knows(GROUP, MEMBERS, MEMBERS));
-                        say("lost", N3, new FoundingRpc.Knows(GROUP, MEMBERS, MEMBERS));
+                        say("lost", N2, new FoundingRpc.GroupExists(GROUP, MEMBERS, MEMBERS));
+                        say("lost", N3, new FoundingRpc.GroupExists(GROUP, MEMBERS, MEMBERS));
                     }
                     Status status = await(replica, "waiting");
-                    assertThat(status.why())
+                    assertThat(status.problem())
                             .contains(
                                     "lost or replaced",
                                     "never votes under its old identity",
@@ -152,9 +152,10 @@ class LostDiskTest {
         CompletionStage<Long> sum = fixture.replica.ask(new GatewayFixture.Add(5));
 
         ClientRpc.ReadIndex probe = fixture.next("n1", ClientRpc.ReadIndex.class);
-        fixture.answer("n1", new ClientRpc.ReadRefused(probe.life(), probe.id(), ClientRpc.Refusal.NOT_LEADER, "n2"));
+        fixture.answer(
+                "n1", new ClientRpc.ReadRefused(probe.gatewayId(), probe.id(), ClientRpc.Refusal.NOT_LEADER, "n2"));
         ClientRpc.Open open = fixture.next("n2", ClientRpc.Open.class);
-        fixture.answer("n2", new ClientRpc.Opened(open.life(), 40));
+        fixture.answer("n2", new ClientRpc.Opened(open.gatewayId(), 40));
         ClientRpc.Propose propose = fixture.next("n2", ClientRpc.Propose.class);
         fixture.reply(propose, 1, new ClientRpc.Reply.Replied(GatewayFixture.text("5")));
         assertThat(result(sum)).isEqualTo(5);
@@ -162,22 +163,22 @@ class LostDiskTest {
     }
 
     @Test
-    void aMemberThatAsksUnderAnotherIncarnationIsToldOfOnce() {
+    void warnsOnceOfAMemberThatReturnsWithAnotherIncarnation() {
         JOURNAL.persistForRecovery(
                 "murmuration|member|n1",
                 List.of(new StoreRecord.Prepared(FORMER.incarnation()), new StoreRecord.Founded(GROUP, MEMBERS)));
         Replica<Long> replica = start("member");
         Awaitility.await("a member, whether it asks for votes yet or not")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> result(replica.status()).groupId().equals(GROUP.toString()));
         Peer wiped = new Peer("n2", new UUID(0, 22));
 
         LoggingTestKit.warn("The group knows " + N2 + ", but " + wiped + " asks to take part")
                 .withOccurrences(1)
                 .expect(KIT.system(), () -> {
-                    say("member", N2, new FoundingRpc.AreYouEmpty());
-                    say("member", wiped, new FoundingRpc.AreYouEmpty());
-                    say("member", wiped, new FoundingRpc.AreYouEmpty());
+                    say("member", N2, new FoundingRpc.BootstrapProbe());
+                    say("member", wiped, new FoundingRpc.BootstrapProbe());
+                    say("member", wiped, new FoundingRpc.BootstrapProbe());
                     return null;
                 });
     }
@@ -203,32 +204,34 @@ class LostDiskTest {
         Replica<Long> replica = deletedAt == 0 ? node.start(again) : node.create(again);
 
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> JOURNAL.persistedInStorage(journal).get(0).equals(tombstone));
         assertThat(store.persistedInStorage(snapshots)).isEmpty();
-        assertThat(await(replica, "founding").why()).doesNotContain("restarted");
+        assertThat(await(replica, "founding").problem()).doesNotContain("restarted");
     }
 
     @Test
-    void recordsThatDoNotFitKeepTheReplicaDownAndItsGatewaySaysWhy() {
+    void inconsistentJournalKeepsTheReplicaDownAndItsGatewayReportsWhy() {
         JOURNAL.persistForRecovery(
                 "murmuration|misfit|n1", List.of(new StoreRecord.BallotCast(new Ballot(1, N2)), entry(1), entry(3)));
 
         Replica<Long> replica = start("misfit");
 
         Status status = await(replica, "stopped");
-        assertThat(status.why()).contains("continues at index 3", "stays down until the process restarts");
+        assertThat(status.problem()).contains("continues at index 3", "stays down until the process restarts");
         assertThatThrownBy(() -> result(replica.ask(new Add(1), Duration.ofMinutes(1))))
                 .hasCauseInstanceOf(NotAppliedException.Closed.class)
                 .hasMessageContaining("continues at index 3");
         assertThat(Murmuration.get(KIT.system()).failed())
                 .as("a restart of the process would not help")
                 .doesNotContain("misfit");
-        assertThat(await(start("beside"), "founding").why()).as("another group").contains("n2, n3");
+        assertThat(await(start("beside"), "founding").problem())
+                .as("another group")
+                .contains("n2, n3");
     }
 
     @Test
-    void aDamagedJournalIsReadOnceAndNeverAgain() {
+    void corruptJournalIsNotReadASecondTime() {
         String id = "murmuration|damaged|n1";
         JOURNAL.persistForRecovery(id, List.of(new StoreRecord.Prepared(FORMER.incarnation())));
         // Only the first read fails, so a replica that retried would start.
@@ -237,16 +240,16 @@ class LostDiskTest {
 
         Replica<Long> replica = start("damaged");
 
-        assertThat(await(replica, "stopped").why())
+        assertThat(await(replica, "stopped").problem())
                 .contains("damaged in seg-1 at offset 77", "reading it again will not help");
         Awaitility.await()
                 .during(Duration.ofMillis(800))
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> result(replica.status()).role().equals("stopped"));
     }
 
     @Test
-    void whatStoppedForGoodStillStopsWithItsNode() {
+    void permanentlyFailedReplicaStillHandlesStop() {
         JOURNAL.persistForRecovery(
                 "murmuration|over|n1", List.of(new StoreRecord.BallotCast(new Ballot(1, N2)), entry(3)));
         Replica<Long> replica = start("over");
@@ -256,17 +259,17 @@ class LostDiskTest {
 
         actor.tell(new GroupMessage.Stop());
 
-        KIT.createTestProbe().expectTerminated(actor, PATIENCE);
+        KIT.createTestProbe().expectTerminated(actor, TIMEOUT);
     }
 
     @Test
-    void aJournalThatFailsInPassingIsReadAgain() {
+    void journalIsReadAgainAfterATransientFailure() {
         String id = "murmuration|passing|n1";
         JOURNAL.persistForRecovery(id, List.of(new StoreRecord.Prepared(FORMER.incarnation())));
         JOURNAL.failNextRead(id, new IllegalStateException("the database does not answer"));
 
         Replica<Long> replica = start("passing");
 
-        assertThat(await(replica, "founding").why()).contains("n2, n3");
+        assertThat(await(replica, "founding").problem()).contains("n2, n3");
     }
 }

@@ -69,7 +69,7 @@ class ClusterMemberIndexTest {
     }
 
     @Test
-    void meansTheOneThatCanBeReachedAndTakesOnlyItsDeadPredecessorOut() {
+    void prefersTheReachableProcessAndEvictsOnlyItsDeadPredecessor() {
         memberIndex.seen(old);
         memberIndex.reachable(old, false);
         assertThat(memberIndex.whereIs("n3")).contains(address(9));
@@ -87,7 +87,7 @@ class ClusterMemberIndexTest {
     }
 
     @Test
-    void tellsWhereAllProcessesOfOneNameAreHeard() {
+    void listsTheAddressesOfAllReachableProcessesOfANode() {
         memberIndex.seen(old);
         assertThat(memberIndex.heardAt("n3")).containsExactly(address(9));
 
@@ -99,7 +99,7 @@ class ClusterMemberIndexTest {
     }
 
     @Test
-    void believesThatOneIsDeadBeforeItIsToldOfIt() {
+    void remembersAnUnreachableEventThatPrecedesTheMemberEvent() {
         memberIndex.reachable(old, false);
         memberIndex.seen(old);
         memberIndex.seen(young);
@@ -108,7 +108,7 @@ class ClusterMemberIndexTest {
     }
 
     @Test
-    void forgetsWhoIsRemovedAndDoesNotTurnToWhoLeaves() {
+    void forgetsRemovedMembersAndDoesNotSwitchToALeavingOne() {
         memberIndex.seen(old);
         memberIndex.seen(young);
         memberIndex.seen(old.copy(MemberStatus.leaving()));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.actor.Wire;
-import io.murmuration.actor.codec.CodecUserTest;
 import io.murmuration.actor.dispatch.EventLoop;
 import io.murmuration.actor.format.WireSamples;
 import io.murmuration.actor.transport.ArteryWatchdog;
@@ -12,6 +11,7 @@ import io.murmuration.actor.transport.DeadLetterForwarder;
 import io.murmuration.actor.transport.GroupEndpoints;
 import io.murmuration.actor.transport.Links;
 import io.murmuration.actor.transport.OutboundRoutes;
+import io.murmuration.codec.CodecUserTest;
 import io.murmuration.core.model.NodeRpc;
 import io.murmuration.persistence.pekko.PekkoAssumption;
 import java.time.Duration;
@@ -66,7 +66,7 @@ final class End {
                     endpoints.add("bank");
                     endpoints.leadsTo("bank/" + GroupEndpoints.LOG, context.spawn(ear(ARTERY), ARTERY));
                     links.leadsTo("bank/" + GroupEndpoints.LOG, context.spawn(ear(BESIDE), BESIDE));
-                    Behavior<Object> actor = LinkActor.create(links, name, addresses::links, addresses::told);
+                    Behavior<Object> actor = LinkActor.create(links, name, addresses::links, addresses::learnAddress);
                     context.spawn(
                             slow ? late(actor) : actor,
                             LinkActor.NAME,

@@ -62,7 +62,7 @@ final class HeartbeatsActorTest {
 
     /** Groups wake one after another, each in its own mailbox run. */
     @Test
-    void whatIsSaidInOneTurnOfALoopLeavesTogether() {
+    void heartbeatsOfOneEventLoopTurnAreSentAsOneBatch() {
         ActorTestKit kit = ActorTestKit.create(
                 ConfigFactory.parseString("murmuration.loops.loops { parallelism-max = 1, turn-max = 1h }\n"
                                 + "pekko.actor.provider = local")
@@ -117,7 +117,7 @@ final class HeartbeatsActorTest {
     }
 
     @Test
-    void whatComesWhileTheMailboxIsDrainedLeavesTogether() {
+    void heartbeatsQueuedInTheMailboxAreSentAsOneBatchPerNode() {
         // given
         post(1, "n2", 5);
         post(2, "n2", 7);
@@ -138,7 +138,7 @@ final class HeartbeatsActorTest {
     }
 
     @Test
-    void waitsForWhatComesOneAfterTheOtherButNotForEver() {
+    void steadyStreamOfHeartbeatsDelaysABatchOnlyBriefly() {
         // given
         post(0, "n2", 1);
 
@@ -185,7 +185,7 @@ final class HeartbeatsActorTest {
     }
 
     @Test
-    void saysThatItIsThereAsLongAsADozingGroupReliesOnANode() {
+    void sendsKeepAlivesOnlyToNodesThatAQuiescentGroupMonitors() {
         // given
         actor.run(new HeartbeatsActor.Rely("g1", List.of("n2", "n3")));
         actor.run(new HeartbeatsActor.Rely("g2", List.of("n2")));
@@ -201,7 +201,7 @@ final class HeartbeatsActorTest {
     }
 
     @Test
-    void tellsDozingGroupsThatANodeFellSilentAndNoneThatIsHeard() {
+    void notifiesQuiescentGroupsOfASilentNodeWithItsLastContactTime() {
         ActorTestKit kit = kit();
         try {
             TestProbe<ElectionMessage> one = kit.createTestProbe();
@@ -236,7 +236,7 @@ final class HeartbeatsActorTest {
     }
 
     @Test
-    void aGroupThatEndsWakesThoseWhoRelyOnIt() {
+    void stoppedGroupWakesItsQuiescentPeers() {
         ActorTestKit kit = kit();
         try {
             TestProbe<Wire> n2 = kit.createTestProbe(Wire.class);
@@ -277,7 +277,7 @@ final class HeartbeatsActorTest {
     }
 
     @Test
-    void handsEachGroupItsOwnAndDropsWhatNobodyWaitsFor() {
+    void routesEachHeartbeatToItsGroupAndDropsThoseOfUnknownGroups() {
         // given
         ActorTestKit kit = kit();
         try {
@@ -295,8 +295,8 @@ final class HeartbeatsActorTest {
             running.tell(new Wire(null, new Peer("n1", new UUID(7, 7)), new Beats(List.of(unknown, mine, others))));
 
             // then
-            one.expectMessage(new ElectionMessage.Together(new Wire(id(1), incarnation, new Heartbeat(2, 4))));
-            two.expectMessage(new ElectionMessage.Together(new Wire(id(2), N1, new Heartbeat(3, 6))));
+            one.expectMessage(new ElectionMessage.BatchedHeartbeat(new Wire(id(1), incarnation, new Heartbeat(2, 4))));
+            two.expectMessage(new ElectionMessage.BatchedHeartbeat(new Wire(id(2), N1, new Heartbeat(3, 6))));
         } finally {
             kit.shutdownTestKit();
         }

@@ -37,7 +37,7 @@ class LinkActorTest {
     }
 
     @Test
-    void nodesConnectWhenTheySpeakWhoeverBegins() throws Exception {
+    void nodesConnectOnTheFirstMessageFromEitherSide() throws Exception {
         End n1 = end("", 0);
         End n2 = end("", 0);
         n1.knows("n2", n2);
@@ -55,7 +55,7 @@ class LinkActorTest {
 
     /** As on a busy machine, where a new process spends a while loading classes. */
     @Test
-    void aNodeThatIsSlowToBeginConnectsAllTheSame() throws Exception {
+    void nodeThatStartsSlowlyStillConnects() throws Exception {
         End n1 = end("", 0);
         End n2 = end(SLOW, 0);
         n1.knows("n2", n2);
@@ -64,7 +64,7 @@ class LinkActorTest {
     }
 
     @Test
-    void whatCannotGoBesideGoesThroughArtery() throws Exception {
+    void messagesFallBackToArteryIfThePeerHasLinksDisabled() throws Exception {
         End n1 = end("", 0);
         End n2 = end("murmuration.links.enabled = off", 0);
         n1.knows("n2", n2);
@@ -79,7 +79,7 @@ class LinkActorTest {
     }
 
     @Test
-    void aNodeThatWasStartedAnewAtItsPlaceIsConnectedWithAgain() throws Exception {
+    void reconnectsToANodeThatRestartsAtTheSameAddress() throws Exception {
         End n1 = end("", 0);
         End n2 = end("", 0);
         n1.knows("n2", n2);
@@ -121,7 +121,7 @@ class LinkActorTest {
 
     /** Pekko Cluster sends nothing to a node that it does not admit. */
     @Test
-    void whoeverIsSpokenToKnowsWhereTheSpeakerIs() throws Exception {
+    void receiverLearnsTheAddressOfTheSender() throws Exception {
         End n1 = end("", 0);
         End n2 = end("", 0);
         End n3 = end("murmuration.links.enabled = off", 0);
@@ -137,12 +137,12 @@ class LinkActorTest {
     }
 
     @Test
-    void whatANodeSaysOfItselfCountsWhereTheClusterDoesNotReachIt() {
+    void announcedAddressIsUsedOnlyWhileTheClusterCannotReachTheNode() {
         NodeDirectory addresses = end("", 0).addresses;
         Address first = new Address("pekko", "murmuration", "127.0.0.1", 1);
         Address second = new Address("pekko", "murmuration", "127.0.0.1", 2);
         addresses.isAt("n9", first, true);
-        addresses.told("n9", "127.0.0.1:3");
+        addresses.learnAddress("n9", "127.0.0.1:3");
         assertThat(addresses.whereIs("n9")).contains("127.0.0.1:1");
 
         addresses.isAt("n9", first, false);

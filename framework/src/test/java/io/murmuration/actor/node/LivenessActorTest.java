@@ -66,7 +66,7 @@ final class LivenessActorTest {
     }
 
     @Test
-    void tellsAgainAndAgainThatAProcessIsGoneWhoseConnectionIsClosedAndWhosePortRefuses() throws IOException {
+    void repeatsTheDownHintWhileAClosedPeerRefusesConnections() throws IOException {
         near("n2");
 
         die(server.accept());
@@ -131,7 +131,7 @@ final class LivenessActorTest {
     }
 
     @Test
-    void saysNothingOnTheConnectionNorOfANodeThatTakesItAgain() throws IOException {
+    void sendsNoDataAndGivesNoDownHintIfThePeerAcceptsAReconnect() throws IOException {
         near("n2");
         Socket first = server.accept();
         first.setSoTimeout((int) T.toMillis());
@@ -146,7 +146,7 @@ final class LivenessActorTest {
     }
 
     @Test
-    void nodeThatWasNeverReachedIsNotGoneButTriedOn() throws IOException {
+    void nodeThatWasNeverReachedIsRetriedAndNotReportedDown() throws IOException {
         int port = server.getLocalPort();
         server.close();
         near("n2");

@@ -60,7 +60,7 @@ final class NodeActorTest {
     }
 
     @Test
-    void whoIsToldThatAGroupHasStoppedMayStartItAgain() throws Exception {
+    void groupCanBeRestartedFromTheCallbackOfItsStop() throws Exception {
         Murmuration murmuration = Murmuration.get(kit.system());
         Group<Long> bank = Group.of("bank", GatewayFixture.MACHINE);
         murmuration.start(bank);
@@ -123,7 +123,7 @@ final class NodeActorTest {
     }
 
     @Test
-    void whoComesAfterAllHasStoppedIsAnswered() throws Exception {
+    void requestsAfterShutdownAreStillAnswered() throws Exception {
         ActorRef<NodeActor.Message> node = node();
         CompletableFuture<Void> all = new CompletableFuture<>();
         CompletableFuture<Void> again = new CompletableFuture<>();
@@ -142,7 +142,7 @@ final class NodeActorTest {
     }
 
     @Test
-    void saysWhatHangs() {
+    void stopErrorsNameTheStuckActorsOrTheUnknownGroup() {
         assertThat(GroupActor.stuck(
                         "bank",
                         Duration.ofSeconds(60),

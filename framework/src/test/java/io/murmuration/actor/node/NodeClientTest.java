@@ -52,7 +52,7 @@ class NodeClientTest {
     }
 
     @Test
-    void saysThatItKnowsNobodyToAsk() {
+    void failsWithNoLeaderIfItKnowsNoOtherNode() {
         GroupClient bank = murmuration.client("bank", Change.class, Asked.class);
 
         // The reason is known only at the second check, which a pause may delay past the deadline.
@@ -87,7 +87,7 @@ class NodeClientTest {
 
     /** As when an application stops its groups in its own shutdown hook. */
     @Test
-    void whoStopsOrStartsAGroupWhenTheNodeHasEndedIsToldSo() {
+    void afterNodeShutdownStopSucceedsAndCreatingAClientThrows() {
         kit.shutdownTestKit();
 
         assertThat(GatewayFixture.result(murmuration.stop("bank"))).isNull();
@@ -97,7 +97,7 @@ class NodeClientTest {
     }
 
     @Test
-    void refusesWhatItWasNotMadeFor() {
+    void refusesCommandsAndQueriesOfUndeclaredTypes() {
         GroupClient commandsOnly = murmuration.client("bank", Change.class);
 
         assertThat(GatewayFixture.failure(commandsOnly.query(new Sum(1))))

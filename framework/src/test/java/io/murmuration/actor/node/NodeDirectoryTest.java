@@ -29,7 +29,7 @@ final class NodeDirectoryTest {
     @Test
     void prefersAnAnnouncedAddressOnceTheNodeHasLeftTheCluster() {
         directory.isAt("n2", OLD, true);
-        directory.told("n2", "new:2");
+        directory.learnAddress("n2", "new:2");
         assertThat(directory.whereIs("n2")).contains("old:1");
 
         directory.left("n2");

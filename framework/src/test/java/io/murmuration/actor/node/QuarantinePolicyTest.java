@@ -37,13 +37,13 @@ final class QuarantinePolicyTest {
     }
 
     @Test
-    void ofOnePairTheQuarantinedNodeRestarts() {
+    void oneWayQuarantineRestartsTheQuarantinedNode() {
         assertThat(new Network(3).quarantine(N1, N3).run()).containsExactly(N3);
         assertThat(new Network(3).quarantine(N3, N1).run()).containsExactly(N1);
     }
 
     @Test
-    void ofAPairThatQuarantinedEachOtherOneRestarts() {
+    void mutualQuarantineRestartsOneOfTheTwoNodes() {
         assertThat(new Network(3).quarantine(N1, N3).quarantine(N3, N1).run()).containsExactly(N3);
         assertThat(new Network(2).quarantine(N1, N2).quarantine(N2, N1).run()).containsExactly(N2);
     }
@@ -82,7 +82,7 @@ final class QuarantinePolicyTest {
     }
 
     @Test
-    void aRestartOfTheOtherEndWithdrawsTheReason() {
+    void restartOfTheQuarantiningNodeCancelsThePeersRestart() {
         Network network = new Network(3).quarantine(N1, N3);
         assertThat(network.run()).containsExactly(N3);
 
@@ -103,7 +103,7 @@ final class QuarantinePolicyTest {
     }
 
     @Test
-    void whateverAMinorityIsPartOfLeavesAMajorityAliveAndIsResolvedByRestarts() {
+    void anyQuarantinesInvolvingOneNodeAreResolvedByRestartingAMinority() {
         for (int minority = 1; minority <= 5; minority++) {
             // Each of the four other nodes: no quarantine, either direction, or both.
             for (int directions = 0; directions < 256; directions++) {

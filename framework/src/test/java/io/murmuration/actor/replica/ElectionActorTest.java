@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 
 final class ElectionActorTest {
     private static final UUID GROUP = new UUID(1, 1);
-    private static final UUID LIFE = new UUID(7, 7);
+    private static final UUID GATEWAY_ID = new UUID(7, 7);
     private static final Peer N1 = new Peer("n1", new UUID(0, 1));
     private static final Peer N2 = new Peer("n2", new UUID(0, 2));
     private static final Peer N3 = new Peer("n3", new UUID(0, 3));
@@ -90,7 +90,7 @@ final class ElectionActorTest {
     }
 
     @Test
-    void firstActIsTheFenceThatOpensLog() {
+    void fencesTheLogFirstAndDropsMessagesBeforeItIsWired() {
         ActorRef<ElectionMessage> election = spawned(Duration.ofSeconds(10), new Ballot(4, N2));
 
         election.tell(wire(N2, new ElectionRpc.PreVote(5, EntryId.NONE))); // not wired yet: dropped
@@ -116,7 +116,7 @@ final class ElectionActorTest {
     }
 
     @Test
-    void standsWinsAnswersReadsAndResigns() {
+    void campaignsWinsConfirmsReadsAndStepsDown() {
         Duration timeout = Duration.ofSeconds(10);
         AtomicLong clock = new AtomicLong(1_000_000_000L);
         ActorRef<ElectionMessage> election = kit.spawn(
@@ -138,17 +138,17 @@ final class ElectionActorTest {
         log.expectMessage(new LogMessage.Lead(1));
         gateway.expectMessage(new GatewayMessage.LeaderIs(1, "n1"));
         elections.get("n3").expectMessage(wire(N1, new ElectionRpc.Heartbeat(1, 1)));
-        log.expectMessage(new LogMessage.Pulse());
-        machine.expectMessage(new MachineMessage.Pulse());
+        log.expectMessage(new LogMessage.HealthProbe());
+        machine.expectMessage(new MachineMessage.HealthProbe());
         assertThat(status(election)).isEqualTo(new Told(Role.LEADER, 1, "n1", null));
 
-        election.tell(new ElectionMessage.LogPulse(EntryId.NONE, 0, false, 0));
-        election.tell(new ElectionMessage.MachinePulse(0));
-        election.tell(new ElectionMessage.ConfirmRead("n2", LIFE, 9, 4, 1));
+        election.tell(new ElectionMessage.LogHealth(EntryId.NONE, 0, false, 0));
+        election.tell(new ElectionMessage.MachineHealth(0));
+        election.tell(new ElectionMessage.ConfirmRead("n2", GATEWAY_ID, 9, 4, 1));
         election.tell(wire(N3, new ElectionRpc.HeartbeatReply(1, 1, EntryId.NONE, 0, true, 0)));
         elections.get("n3").expectMessage(wire(N1, new ElectionRpc.Heartbeat(1, 2)));
         election.tell(wire(N3, new ElectionRpc.HeartbeatReply(1, 2, EntryId.NONE, 0, true, 0)));
-        gateways.get("n2").expectMessage(wire(N1, new ClientRpc.ReadReady(LIFE, 9, 4)));
+        gateways.get("n2").expectMessage(wire(N1, new ClientRpc.ReadReady(GATEWAY_ID, 9, 4)));
 
         // Nobody answers any more: check-quorum.
         clock.addAndGet(timeout.toNanos());
@@ -162,7 +162,7 @@ final class ElectionActorTest {
     }
 
     @Test
-    void timerRingsByItself() {
+    void electionTimerStartsAPreVote() {
         ActorRef<ElectionMessage> election = spawned(Duration.ofMillis(50), Ballot.NONE);
         election.tell(neighbours(election));
         fence(election, 0, EntryId.NONE);
@@ -173,7 +173,7 @@ final class ElectionActorTest {
     }
 
     @Test
-    void followsALeaderAndSaysSo() {
+    void followsALeaderAndNotifiesLogAndGateway() {
         ActorRef<ElectionMessage> election = spawned(Duration.ofSeconds(10), new Ballot(2, null));
         election.tell(neighbours(election));
         fence(election, 2, EntryId.NONE);
@@ -212,7 +212,7 @@ final class ElectionActorTest {
     }
 
     @Test
-    void aLateTimerLeavesTimeForWhatNobodyHasReadYet() {
+    void lateTimerWaitsForUnreadMessagesBeforeCampaigning() {
         AtomicLong clock = new AtomicLong(1_000_000_000L);
         BehaviorTestKit<ElectionMessage> actor = BehaviorTestKit.create(ElectionActor.create(
                 context(Duration.ofMillis(500), Ballot.NONE), clock::get, new SplittableRandom(1), () -> false));
@@ -235,7 +235,7 @@ final class ElectionActorTest {
     }
 
     @Test
-    void timerIsSetAnewOnlyWhereItWouldRingMuchTooEarly() {
+    void timerIsRescheduledOnlyIfItWouldFireMuchTooEarly() {
         AtomicLong clock = new AtomicLong(1_000_000_000L);
         BehaviorTestKit<ElectionMessage> actor = BehaviorTestKit.create(ElectionActor.create(
                 context(Duration.ofMillis(500), new Ballot(2, null)),

@@ -53,10 +53,10 @@ import org.junit.jupiter.api.Test;
 class LogActorTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final UUID GROUP = new UUID(5, 5);
-    private static final UUID LIFE = new UUID(9, 9);
+    private static final UUID GATEWAY_ID = new UUID(9, 9);
     private static final Peer SELF = new Peer("n1", new UUID(1, 1));
     private static final Peer OTHER = new Peer("n2", new UUID(2, 2));
-    private static final Peer GATEWAY = new Peer("n3", LIFE);
+    private static final Peer GATEWAY = new Peer("n3", GATEWAY_ID);
     private static final Members MEMBERS = Members.voting(List.of(SELF, OTHER));
 
     private final TestProbe<ElectionMessage> election = KIT.createTestProbe(ElectionMessage.class);
@@ -154,8 +154,9 @@ class LogActorTest {
         return new Wire(GROUP, peer, body);
     }
 
-    private static ClientRpc.Propose propose(long batch, long serial) {
-        return new ClientRpc.Propose(LIFE, batch, 1, 1, List.of(new ClientRpc.Proposal(serial, command())));
+    private static ClientRpc.Propose propose(long batch, long sequenceNumber) {
+        return new ClientRpc.Propose(
+                GATEWAY_ID, batch, 1, 1, List.of(new ClientRpc.Proposal(sequenceNumber, command())));
     }
 
     private static Encoded command() {
@@ -171,7 +172,7 @@ class LogActorTest {
     }
 
     @Test
-    void dropsWhatComesBeforeItsNeighbours() {
+    void dropsMessagesBeforeItIsWired() {
         log.tell(new LogMessage.Fence(1, 1));
         log.tell(refs());
 
@@ -181,7 +182,7 @@ class LogActorTest {
     }
 
     @Test
-    void tellsSnapshotsWhomToAskForAState() {
+    void sendsTheCurrentMembersToSnapshots() {
         lead(2);
 
         snapshots.expectMessage(new SnapshotsMessage.MembersAre(MEMBERS));
@@ -231,8 +232,8 @@ class LogActorTest {
                                         "setting:murmuration.election-timeout=200 ms",
                                         "setting:murmuration.lease-reads=off"))));
         assertThat(otherLog.receiveMessage()).isEqualTo(from(SELF, new LogRpc.Matched(3, 8, 1)));
-        log.tell(new LogMessage.Pulse());
-        election.expectMessage(new ElectionMessage.LogPulse(new EntryId(1, 3), 0, false, write.sequence()));
+        log.tell(new LogMessage.HealthProbe());
+        election.expectMessage(new ElectionMessage.LogHealth(new EntryId(1, 3), 0, false, write.sequence()));
     }
 
     @Test
@@ -241,25 +242,25 @@ class LogActorTest {
 
         log.tell(new Wire(new UUID(6, 6), OTHER, new LogRpc.Outdated(9, 1)));
         log.tell(new Wire(null, OTHER, new LogRpc.Outdated(9, 1)));
-        log.tell(new LogMessage.Pulse());
+        log.tell(new LogMessage.HealthProbe());
 
-        election.expectMessage(new ElectionMessage.LogPulse(EntryId.NONE, 0, false, 0));
+        election.expectMessage(new ElectionMessage.LogHealth(EntryId.NONE, 0, false, 0));
     }
 
     @Test
-    void tellsTheGatewayThatItDoesNotLead() {
+    void followerRefusesGatewayRequestsWithALeaderHint() {
         log.tell(refs());
         log.tell(new LogMessage.Fence(2, 1));
         log.tell(new LogMessage.Follow(2, "n2"));
 
         log.tell(from(GATEWAY, propose(4, 7)));
-        log.tell(from(GATEWAY, new ClientRpc.Open(LIFE, 5)));
-        log.tell(from(GATEWAY, new ClientRpc.ReadIndex(LIFE, 6)));
+        log.tell(from(GATEWAY, new ClientRpc.Open(GATEWAY_ID, 5)));
+        log.tell(from(GATEWAY, new ClientRpc.ReadIndex(GATEWAY_ID, 6)));
 
         ClientRpc.Refusal why = ClientRpc.Refusal.NOT_LEADER;
-        askersGateway.expectMessage(from(SELF, new ClientRpc.Refused(LIFE, 4, List.of(7L), why, "n2", true)));
-        askersGateway.expectMessage(from(SELF, new ClientRpc.Refused(LIFE, 5, List.of(), why, "n2", true)));
-        askersGateway.expectMessage(from(SELF, new ClientRpc.ReadRefused(LIFE, 6, why, "n2")));
+        askersGateway.expectMessage(from(SELF, new ClientRpc.Refused(GATEWAY_ID, 4, List.of(7L), why, "n2", true)));
+        askersGateway.expectMessage(from(SELF, new ClientRpc.Refused(GATEWAY_ID, 5, List.of(), why, "n2", true)));
+        askersGateway.expectMessage(from(SELF, new ClientRpc.ReadRefused(GATEWAY_ID, 6, why, "n2")));
     }
 
     @Test
@@ -268,9 +269,9 @@ class LogActorTest {
         log.tell(new StoreMessage.Written(Owner.LOG, 1));
         log.tell(from(OTHER, new LogRpc.Matched(2, 1, 1)));
 
-        log.tell(from(GATEWAY, new ClientRpc.ReadIndex(LIFE, 6)));
+        log.tell(from(GATEWAY, new ClientRpc.ReadIndex(GATEWAY_ID, 6)));
 
-        election.expectMessage(new ElectionMessage.ConfirmRead("n3", LIFE, 6, 1, 2));
+        election.expectMessage(new ElectionMessage.ConfirmRead("n3", GATEWAY_ID, 6, 1, 2));
     }
 
     @Test
@@ -299,7 +300,7 @@ class LogActorTest {
     }
 
     @Test
-    void saysHowItLooks() {
+    void reportsItsStatus() {
         TestProbe<StatusPart> asker = KIT.createTestProbe(StatusPart.class);
         lead(2);
         log.tell(new StoreMessage.Written(Owner.LOG, 1));
@@ -340,8 +341,8 @@ class LogActorTest {
         kit.run(from(OTHER, new LogRpc.Matched(2, 1, 1)));
         kit.run(from(OTHER, new LogRpc.LevelConfirmed(2, 0, 0, 0))); // so that no command waits for an activation
 
-        for (long serial = 1; serial <= 5; serial++) {
-            kit.run(from(GATEWAY, propose(serial, serial)));
+        for (long sequenceNumber = 1; sequenceNumber <= 5; sequenceNumber++) {
+            kit.run(from(GATEWAY, propose(sequenceNumber, sequenceNumber)));
         }
         List<LogMessage> toItself = kit.selfInbox().getAllReceived();
         assertThat(disk.hasMessages()).isFalse();

@@ -46,8 +46,8 @@ import org.junit.jupiter.api.Test;
 class MachineActorTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final UUID GROUP = new UUID(5, 5);
-    private static final UUID LIFE = new UUID(1, 1);
-    private static final UUID FAR_LIFE = new UUID(2, 2);
+    private static final UUID GATEWAY_ID = new UUID(1, 1);
+    private static final UUID FAR_GATEWAY_ID = new UUID(2, 2);
     private static final Peer SELF = new Peer("n1", new UUID(7, 7));
 
     private final TestProbe<ElectionMessage> election = KIT.createTestProbe(ElectionMessage.class);
@@ -146,13 +146,13 @@ class MachineActorTest {
     }
 
     @Test
-    void dropsWhatComesBeforeItsNeighbours() {
-        machine.tell(new MachineMessage.Pulse());
+    void dropsMessagesBeforeItIsWired() {
+        machine.tell(new MachineMessage.HealthProbe());
 
         introduce();
 
-        machine.tell(new MachineMessage.Pulse());
-        election.expectMessage(new ElectionMessage.MachinePulse(0));
+        machine.tell(new MachineMessage.HealthProbe());
+        election.expectMessage(new ElectionMessage.MachineHealth(0));
         election.expectNoMessage(Duration.ofMillis(50));
     }
 
@@ -160,47 +160,47 @@ class MachineActorTest {
     void answersTheGatewayOfEachSession() {
         introduce();
 
-        commit(1, Till.open(LIFE, "n1"), Till.open(FAR_LIFE, "n2"));
+        commit(1, Till.open(GATEWAY_ID, "n1"), Till.open(FAR_GATEWAY_ID, "n2"));
         commit(3, Till.proposed(1, 1, 1, new Till.Pay("a")), Till.proposed(2, 1, 1, new Till.Pay("b")));
 
-        gateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(LIFE, 1)));
-        farGateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(FAR_LIFE, 2)));
-        gateway.expectMessage(new Wire(GROUP, SELF, outcome(LIFE, 1, 3, 0)));
-        farGateway.expectMessage(new Wire(GROUP, SELF, outcome(FAR_LIFE, 2, 4, 1)));
+        gateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(GATEWAY_ID, 1)));
+        farGateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(FAR_GATEWAY_ID, 2)));
+        gateway.expectMessage(new Wire(GROUP, SELF, outcome(GATEWAY_ID, 1, 3, 0)));
+        farGateway.expectMessage(new Wire(GROUP, SELF, outcome(FAR_GATEWAY_ID, 2, 4, 1)));
         log.expectMessage(new LogMessage.Applied(2));
         log.expectMessage(new LogMessage.Applied(4));
     }
 
-    private static ClientRpc.Outcomes outcome(UUID life, long session, long index, int reply) {
+    private static ClientRpc.Outcomes outcome(UUID gatewayId, long session, long index, int reply) {
         return new ClientRpc.Outcomes(
-                life,
+                gatewayId,
                 session,
                 List.of(new ClientRpc.Outcome(1, index, new ClientRpc.Reply.Replied(Till.encoded(reply)))));
     }
 
     @Test
-    void answersAPulseBetweenTheSlicesOfALongBacklog() {
+    void answersHealthProbesBetweenTheSlicesOfALongBacklog() {
         int slices = 200;
         List<Entry> entries = new ArrayList<>();
         for (long index = 1; index <= (long) slices * Machine.SLICE_ENTRIES; index++) {
             entries.add(Till.entry(index, new Payload.NoOp()));
         }
-        AtomicLong pulses = new AtomicLong();
+        AtomicLong healthProbes = new AtomicLong();
         introduce();
 
         machine.tell(new MachineMessage.Read(1, (state, applied) -> {
             for (int pulse = 0; pulse < 3; pulse++) {
-                machine.tell(new MachineMessage.Pulse());
+                machine.tell(new MachineMessage.HealthProbe());
             }
         }));
         machine.tell(new MachineMessage.Committed(entries, true));
 
         for (int pulse = 0; pulse < 3; pulse++) {
-            long applied = ((ElectionMessage.MachinePulse) election.receiveMessage()).applied();
+            long applied = ((ElectionMessage.MachineHealth) election.receiveMessage()).applied();
             assertThat(applied).isLessThan(entries.size());
-            pulses.incrementAndGet();
+            healthProbes.incrementAndGet();
         }
-        assertThat(pulses).hasValue(3);
+        assertThat(healthProbes).hasValue(3);
         assertThat(log.receiveSeveralMessages(slices)).last().isEqualTo(new LogMessage.Applied(entries.size()));
     }
 
@@ -216,7 +216,7 @@ class MachineActorTest {
             throw new AssertionError("a worse query");
         }));
         machine.tell(new MachineMessage.Read(2, (state, applied) -> reader.ref().tell(List.of(state, applied))));
-        commit(1, Till.open(LIFE, "n1"));
+        commit(1, Till.open(GATEWAY_ID, "n1"));
         reader.expectNoMessage(Duration.ofMillis(50));
         commit(2, Till.proposed(1, 1, 1, new Till.Pay("a")));
 
@@ -230,12 +230,12 @@ class MachineActorTest {
 
         LoggingTestKit.error("the command io.murmuration.core.apply.Till$Burn at index 2 could not be folded")
                 .expect(KIT.system(), () -> {
-                    commit(1, Till.open(LIFE, "n1"), Till.proposed(1, 1, 1, new Till.Burn()));
+                    commit(1, Till.open(GATEWAY_ID, "n1"), Till.proposed(1, 1, 1, new Till.Burn()));
                     return null;
                 });
 
         watcher.expectTerminated(machine);
-        gateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(LIFE, 1)));
+        gateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(GATEWAY_ID, 1)));
         log.expectMessage(new LogMessage.Applied(1));
     }
 
@@ -257,7 +257,7 @@ class MachineActorTest {
         introduce();
 
         LoggingTestKit.warn("a reply is lost").expect(KIT.system(), () -> {
-            commit(1, Till.open(LIFE, "n1"), Till.proposed(1, 1, 1, new Till.Opaque()));
+            commit(1, Till.open(GATEWAY_ID, "n1"), Till.proposed(1, 1, 1, new Till.Opaque()));
             return null;
         });
 
@@ -265,10 +265,10 @@ class MachineActorTest {
     }
 
     @Test
-    void tellsItsStatus() {
+    void reportsItsStatus() {
         TestProbe<StatusPart> asker = KIT.createTestProbe(StatusPart.class);
         introduce();
-        commit(1, Till.open(LIFE, "n1"), new Payload.NoOp());
+        commit(1, Till.open(GATEWAY_ID, "n1"), new Payload.NoOp());
 
         machine.tell(new MachineMessage.AskStatus(asker.ref()));
 
@@ -276,7 +276,7 @@ class MachineActorTest {
     }
 
     @Test
-    void tellsTheMachinesOfAllOtherMembersWhatItsOutcomesHashTo() {
+    void sendsItsOutcomeHashToTheOtherMembers() {
         Peer other = new Peer("n2", new UUID(8, 8));
         introduceWith(4, Members.voting(List.of(SELF, other)));
 
@@ -291,7 +291,7 @@ class MachineActorTest {
     }
 
     @Test
-    void stopsLoudlyWhereAMajorityHasFoldedOtherwise() {
+    void stopsWithAnErrorWhenItDivergesFromTheMajority() {
         TestProbe<Object> watcher = KIT.createTestProbe();
         Peer second = new Peer("n2", new UUID(8, 8));
         Peer third = new Peer("n2", new UUID(9, 9));
@@ -310,9 +310,9 @@ class MachineActorTest {
     }
 
     @Test
-    void hasSnapshotsMadeOneAfterTheOtherAndBecomesWhatItIsTold() {
+    void takesOneSnapshotAtATimeAndRestoresOnRequest() {
         introduceWith(4_096, Members.voting(List.of(SELF)));
-        commit(1, Till.open(LIFE, "n1"), Till.proposed(1, 1, 1, new Till.Pay("a")));
+        commit(1, Till.open(GATEWAY_ID, "n1"), Till.proposed(1, 1, 1, new Till.Pay("a")));
         log.expectMessage(new LogMessage.Applied(2));
 
         machine.tell(new SnapshotsMessage.TakeNow());

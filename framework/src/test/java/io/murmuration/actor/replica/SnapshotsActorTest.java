@@ -291,12 +291,12 @@ class SnapshotsActorTest {
     }
 
     @Test
-    void saysWhenThereIsNone() {
+    void reportsThatNoSnapshotIsStored() {
         assertThat(stored(started())).isEqualTo(new SnapshotsMessage.None());
     }
 
     @Test
-    void passesADamagedOneOverForAnOlderOne() {
+    void fallsBackToAnOlderSnapshotIfTheNewestIsCorrupt() {
         Blocks damaged = bytes(new Image(9, "nine"));
         inStore(5, bytes(new Image(5, "five")));
         inStore(8, "not ours");
@@ -309,7 +309,7 @@ class SnapshotsActorTest {
     }
 
     @Test
-    void saysThatNoneCanBeRead() {
+    void reportsThatNoStoredSnapshotIsReadable() {
         inStore(9, SnapshotFormat.toBlocks(snapshot(new UUID(7, 7), new Image(9, "of another group")), 10_000));
         inStore(8, bytes(new Image(7, "under another index")));
 
@@ -320,7 +320,7 @@ class SnapshotsActorTest {
     }
 
     @Test
-    void saysThatTheStoreCannotBeRead() {
+    void reportsThatTheStoreCannotBeRead() {
         inStore(9, bytes(new Image(9, "nine")));
         STORE.failNextRead(id, new IllegalStateException("checksum"));
 
@@ -375,7 +375,7 @@ class SnapshotsActorTest {
     }
 
     @Test
-    void servesWhatItHolds() {
+    void servesItsSnapshotToAPeer() {
         ActorRef<SnapshotsMessage> snapshots = running();
         Image image = new Image(5, "five");
         Held held = taken(snapshots, image);
@@ -391,7 +391,7 @@ class SnapshotsActorTest {
     }
 
     @Test
-    void saysHowFarTheSnapshotsAreThatTravel() {
+    void reportsTheProgressOfIncomingAndOutgoingSnapshots() {
         TestProbe<StatusPart> asker = KIT.createTestProbe(StatusPart.class);
         ActorRef<SnapshotsMessage> snapshots = started();
         snapshots.tell(new SnapshotsMessage.AskStatus(asker.ref()));
@@ -409,13 +409,13 @@ class SnapshotsActorTest {
         SnapshotsView view =
                 asker.expectMessageClass(StatusPart.OfSnapshots.class).view();
         assertThat(view.served()).containsExactly(new SnapshotsView.Served(N2, 5, 3, held.size()));
-        assertThat(view.coming()).isNotNull();
-        assertThat(view.coming().held()).isEqualTo(offer);
-        assertThat(view.coming().received()).isZero();
+        assertThat(view.incoming()).isNotNull();
+        assertThat(view.incoming().held()).isEqualTo(offer);
+        assertThat(view.incoming().received()).isZero();
     }
 
     @Test
-    void servesNothingThatReadsOtherwiseThanItWasWritten() {
+    void doesNotServeASnapshotThatChangedInTheStore() {
         ActorRef<SnapshotsMessage> snapshots = running();
         Held held = taken(snapshots, new Image(5, "five"));
         STORE.clearByPersistenceId(id);
@@ -429,7 +429,7 @@ class SnapshotsActorTest {
     }
 
     @Test
-    void pullsWhatItIsOfferedAndHandsItToTheLog() {
+    void pullsAnOfferedSnapshotAndPassesItToTheLog() {
         ActorRef<SnapshotsMessage> snapshots = running();
         Image image = new Image(5, "five");
         Held offer = held(N2, image);
@@ -458,7 +458,7 @@ class SnapshotsActorTest {
     }
 
     @Test
-    void keepsWhatIsDistrustedUntilAnotherOneIsInstalledAndNoLonger() {
+    void keepsADistrustedSnapshotOnlyUntilAnotherIsInstalled() {
         taken(running(), new Image(5, "five"));
         ActorRef<SnapshotsMessage> snapshots = started();
 
@@ -473,7 +473,7 @@ class SnapshotsActorTest {
     }
 
     @Test
-    void stopsLoudlyWhenItBeginsWithoutKnowingWhatIsStored() {
+    void failsIfItIsWiredBeforeItHasLoadedTheStore() {
         introduce(started());
 
         assertThat(parent.expectMessageClass(SnapshotsMessage.Failed.class).cause())

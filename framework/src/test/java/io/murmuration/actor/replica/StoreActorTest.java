@@ -182,7 +182,7 @@ class StoreActorTest {
 
     /** The sender has lost some entries, and no replay could read the result. */
     @Test
-    void storesNoEntriesBehindAHole() {
+    void refusesEntriesAfterAGap() {
         ActorRef<StoreMessage> store = introduced();
         store.tell(write(Owner.LOG, 1, entry(1), entry(2)));
         log.expectMessageClass(StoreMessage.Written.class);
@@ -215,7 +215,7 @@ class StoreActorTest {
     }
 
     @Test
-    void writesInTheOrderInWhichItWasHandedOver() {
+    void writesInSubmissionOrder() {
         ActorRef<StoreMessage> store = introduced();
 
         for (long step = 1; step <= 100; step++) {
@@ -282,7 +282,7 @@ class StoreActorTest {
     }
 
     @Test
-    void fillsTheLastBallotIntoABase() {
+    void writesTheLatestTermAndVoteIntoEachBaseRecord() {
         Ballot five = new Ballot(5, OTHER);
         // The second entry stays, so neither base is deleted.
         JOURNAL.persistForRecovery(id, List.of(ballot(4), entry(1), entry(2)));
@@ -304,7 +304,7 @@ class StoreActorTest {
     }
 
     @Test
-    void deletesWhatADurableBaseMakesNeedless() {
+    void deletesTheRecordsThatADurableBaseMakesObsolete() {
         JOURNAL.persistForRecovery(id, List.of(ballot(4), entry(1), entry(2)));
         StoreRecord.Base base = new StoreRecord.Base(
                 new UUID(2, 2), new UUID(1, 1), Members.NONE, Members.NONE, Ballot.NONE, new EntryId(1, 1));
@@ -351,7 +351,7 @@ class StoreActorTest {
      * The next write is already in flight when the rejection arrives. Entries after the gap must not count as valid.
      */
     @Test
-    void aRestartBehindARejectedWriteFindsTheHole() {
+    void restartAfterARejectedWriteDetectsTheGap() {
         ActorRef<StoreMessage> store = introduced();
         store.tell(write(Owner.ELECTION, 1, ballot(1)));
         election.expectMessageClass(StoreMessage.Written.class);
@@ -515,7 +515,7 @@ class StoreActorTest {
     }
 
     @Test
-    void refusesAWriteWhoseOwnerNobodyNamed() {
+    void refusesAWriteBeforeItsOwnerIsRegistered() {
         ActorRef<StoreMessage> store = started();
         parent.expectMessageClass(StoreMessage.Loaded.class);
 

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.Finding;
 import io.murmuration.Finding.Kind;
-import io.murmuration.actor.codec.Transfer;
+import io.murmuration.codec.Transfer;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Request;
 import io.murmuration.core.log.Logs;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.LogRpc;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import java.time.Duration;
@@ -25,19 +25,19 @@ class ExplainerTest {
     private static final Duration T = Situation.T;
 
     @Test
-    void saysThatAllIsWell() {
+    void reportsNoFindingsForAHealthyGroup() {
         Situation well = Situation.leading();
         well.proposes(3, 8);
         well.runs(T);
 
         assertThat(well.explained().findings()).isEmpty();
-        assertThat(well.explained().words())
+        assertThat(well.explained().describe())
                 .isEqualTo("Node n1 found no problems: n1 is the leader in term 1; the log of n1 ends at index 4,"
                         + " is committed up to 4 and applied up to 4.");
     }
 
     @Test
-    void staysSilentAboutWhatLastsForAMoment() {
+    void doesNotReportABriefDelay() {
         Situation busy = Situation.leading();
         busy.runs(T.multipliedBy(60));
         busy.diskHangs.addAll(List.of("n2", "n3", "n4", "n5"));
@@ -75,14 +75,14 @@ class ExplainerTest {
     }
 
     @Test
-    void saysWhyThereIsNoLeader() {
+    void explainsWhyThereIsNoLeader() {
         Situation situation = Situation.leading();
         situation.cut.addAll(List.of("n2", "n3", "n4"));
         situation.runs(T.multipliedBy(6));
 
         assertThat(situation.explained().findings()).singleElement().satisfies(finding -> {
             assertThat(finding.kind()).isEqualTo(Kind.NO_LEADER);
-            assertThat(finding.sentence())
+            assertThat(finding.message())
                     .matches("n2, n3 and n4 have not answered for \\d\\.\\d s; a majority of 5 is needed\\."
                             + " Start .*may be serving without this node\\.");
         });
@@ -90,7 +90,7 @@ class ExplainerTest {
     }
 
     @Test
-    void saysWhoHoldsWhatIsNotCommittedAndWhyTheOthersDoNot() {
+    void explainsWhichMembersLackAnUncommittedEntryAndWhy() {
         Situation situation = Situation.leading();
         situation.diskHangs.addAll(List.of("n3", "n4"));
         situation.logCut.add("n5");
@@ -113,7 +113,7 @@ class ExplainerTest {
     }
 
     @Test
-    void sendsWhoAsksAFollowerToTheLeader() {
+    void followerRefersToTheLeaderForAStalledCommit() {
         Situation situation = Situation.following();
         situation.logCut.addAll(List.of("n3", "n4", "n5"));
         situation.proposes(1, 8);
@@ -128,9 +128,9 @@ class ExplainerTest {
     }
 
     @Test
-    void saysThatItWasRemoved() {
+    void reportsThatItWasRemoved() {
         Situation situation = Situation.leading();
-        situation.orders(new Order.RemoveMembers(List.of("n1")));
+        situation.orders(new AdminRequest.RemoveMembers(List.of("n1")));
 
         situation.runs(T);
 
@@ -139,7 +139,7 @@ class ExplainerTest {
     }
 
     @Test
-    void saysThatItWaitsToBeAdded() {
+    void reportsThatItWaitsToBeAdded() {
         Situation situation = Situation.following(List.of("n2", "n3", "n4", "n5"));
 
         assertThat(situation.explained().findings())
@@ -150,7 +150,7 @@ class ExplainerTest {
     }
 
     @Test
-    void countsItsOwnDiskAmongWhatIsWaitedFor() {
+    void namesItsOwnDiskAsACauseOfAStalledCommit() {
         Situation situation = Situation.leading();
         situation.diskHangs.addAll(List.of("n1", "n2", "n3"));
         situation.proposes(1, 8);
@@ -161,10 +161,10 @@ class ExplainerTest {
     }
 
     @Test
-    void saysThatBothMajoritiesAreNeededWhileTheMembersChange() {
+    void explainsThatAJointConfigurationNeedsBothMajorities() {
         Situation situation = Situation.leading();
         situation.logCut.addAll(List.of("n2", "n3", "n4"));
-        situation.orders(new Order.RemoveMembers(List.of("n5")));
+        situation.orders(new AdminRequest.RemoveMembers(List.of("n5")));
         situation.runs(T.multipliedBy(2));
 
         assertThat(situation.sentence(Kind.NOT_COMMITTED))
@@ -175,19 +175,19 @@ class ExplainerTest {
     }
 
     @Test
-    void saysWhatAChangeOfMembersWaitsFor() {
+    void explainsWhatAMembershipChangeWaitsFor() {
         Situation situation = Situation.leading();
-        situation.orders(new Order.AddMembers(List.of("n6")));
+        situation.orders(new AdminRequest.AddMembers(List.of("n6")));
 
         assertThat(situation.sentence(Kind.MEMBERS_CHANGING))
                 .isEqualTo("To add n6: Waiting for a reply from n6, which must start this group.");
     }
 
     @Test
-    void saysHowFarAHandOverIs() {
+    void reportsTheProgressOfALeadershipTransfer() {
         Situation situation = Situation.leading();
         situation.electionIsDeaf = true;
-        situation.orders(new Order.HandOver("n2"));
+        situation.orders(new AdminRequest.TransferLeadership("n2"));
 
         assertThat(situation.sentence(Kind.HANDING_OVER))
                 .isEqualTo("A leadership transfer is in progress: The leader is choosing a successor.");
@@ -228,7 +228,7 @@ class ExplainerTest {
     }
 
     @Test
-    void saysThatMuchIsStillToBeApplied() {
+    void reportsALargeApplyBacklog() {
         Situation situation = Situation.leading();
         situation.foldHangs = true;
         situation.proposes(1_000, 8);
@@ -264,7 +264,7 @@ class ExplainerTest {
     }
 
     @Test
-    void saysThatItHasNoState() {
+    void reportsThatItHasNoState() {
         Situation situation = Situation.leading();
         situation.hasState = false;
 
@@ -272,7 +272,7 @@ class ExplainerTest {
     }
 
     @Test
-    void saysWhenAMemberHasLostWhatItHadAcknowledged() {
+    void reportsAMemberThatLostAcknowledgedEntries() {
         Situation situation = Situation.leading();
         situation.leader().receive(Logs.peer("n3"), new LogRpc.Matched(1, 1, 999), situation.now);
 
@@ -285,7 +285,7 @@ class ExplainerTest {
     }
 
     @Test
-    void passesOnThatAMemberIsIll() {
+    void reportsAnUnhealthyMember() {
         Situation situation = Situation.leading();
         situation.ill.add("n4");
         situation.runs(T);
@@ -296,7 +296,7 @@ class ExplainerTest {
     }
 
     @Test
-    void tellsTheStationsOfAMemberThatNeedsASnapshot() {
+    void reportsEachStageOfAMembersSnapshotTransfer() {
         Situation situation = Situation.leading();
         Transfer transfer = new Transfer(situation, "n1", "n3", 4);
         overtaken(situation, "n3", transfer.held);
@@ -329,7 +329,7 @@ class ExplainerTest {
     }
 
     @Test
-    void tellsOfAPullOfWhichItsOwnSnapshotsKnowNothingMore() {
+    void reportsAMembersSnapshotTransferWithoutProgressDetails() {
         Situation situation = Situation.leading();
         Transfer transfer = new Transfer(situation, "n1", "n3", 4);
         overtaken(situation, "n3", transfer.held);
@@ -357,7 +357,7 @@ class ExplainerTest {
     }
 
     @Test
-    void tellsHowFarTheSnapshotIsThatItPulls() {
+    void reportsTheProgressOfItsOwnSnapshotDownload() {
         Situation situation = Situation.following();
         Transfer transfer = new Transfer(situation, "n2", "n1", 4);
         transfer.begins();
@@ -368,7 +368,7 @@ class ExplainerTest {
 
         situation.runs(T.dividedBy(2));
         String pulls = pulled(situation, transfer);
-        assertThat(situation.replies().status().why()).contains("until it has installed a snapshot");
+        assertThat(situation.replies().status().problem()).contains("until it has installed a snapshot");
         situation.runs(T.multipliedBy(3));
         String stands = pulled(situation, transfer);
         transfer.passes(3);
@@ -391,7 +391,7 @@ class ExplainerTest {
     }
 
     @Test
-    void tellsAMemberThatStandsStillFromOneThatComesCloser() {
+    void distinguishesAStalledMemberFromOneThatIsCatchingUp() {
         Situation situation = Situation.leading();
         situation.cut.add("n3");
         situation.proposes(1_500, 8);
@@ -410,7 +410,7 @@ class ExplainerTest {
     }
 
     @Test
-    void saysWhenItsLogIsFull() {
+    void reportsAFullLog() {
         Situation situation = Situation.leading(2_000);
         situation.proposes(1, 4_000);
 
@@ -433,7 +433,7 @@ class ExplainerTest {
     }
 
     @Test
-    void saysWhatCommandsWaitForAtTheGateway() {
+    void explainsWhatCommandsWaitForAtTheGateway() {
         Situation situation = Situation.leading();
         Client client = asked(situation);
         long asked = situation.now;
@@ -450,7 +450,7 @@ class ExplainerTest {
         assertThat(situation.sentence(Kind.NOT_ANSWERED)).endsWith("it is queued for n2 behind other requests.");
 
         ClientRpc.Open open = (ClientRpc.Open) said(opening);
-        List<Effect> sent = client.received("n2", new ClientRpc.Opened(open.life(), 9), asked);
+        List<Effect> sent = client.received("n2", new ClientRpc.Opened(open.gatewayId(), 9), asked);
         situation.gateway = client.view(asked + T.toNanos());
         assertThat(situation.sentence(Kind.NOT_ANSWERED))
                 .endsWith("it was sent to n2, which has not responded. Run explain on n2.");
@@ -459,7 +459,7 @@ class ExplainerTest {
         client.received(
                 "n2",
                 new ClientRpc.Refused(
-                        propose.life(), propose.batch(), List.of(1L), ClientRpc.Refusal.OVERLOADED, "n2", true),
+                        propose.gatewayId(), propose.batch(), List.of(1L), ClientRpc.Refusal.OVERLOADED, "n2", true),
                 asked);
         situation.gateway = client.view(asked + T.toNanos());
         assertThat(situation.sentence(Kind.OVERLOADED)).contains("the leader is overloaded (last refusal: ");

@@ -6,7 +6,7 @@ import io.murmuration.Explanation;
 import io.murmuration.Finding;
 import io.murmuration.Finding.Kind;
 import io.murmuration.actor.StatusPart;
-import io.murmuration.core.apply.ManagedView;
+import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.FeatureLevel;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** The thresholds of the findings about timers and effects. */
 final class ManagedExplainerTest {
-    private static final long LONG = ManagedExplainer.PATIENCE_TIMEOUTS * Situation.T.toMillis();
+    private static final long LONG = ManagedExplainer.GRACE_TIMEOUTS * Situation.T.toMillis();
     private static final long HOUR = 3_600_000;
 
     private Situation situation = Situation.leading();
@@ -57,7 +57,7 @@ final class ManagedExplainerTest {
 
     private String only(Kind kind) {
         assertThat(explained().findings()).extracting(Finding::kind).containsExactly(kind);
-        return explained().words();
+        return explained().describe();
     }
 
     @Test
@@ -93,7 +93,7 @@ final class ManagedExplainerTest {
                         "Repair its receiver")
                 .doesNotContain("\n", "\r")
                 .hasSizeLessThan(1_000);
-        assertThat(explained().well()).isFalse();
+        assertThat(explained().isHealthy()).isFalse();
         assertThat(explained().replicatesWell()).isTrue();
     }
 

@@ -19,12 +19,12 @@ import io.murmuration.core.log.LogSettings;
 import io.murmuration.core.log.Logs;
 import io.murmuration.core.log.Moment;
 import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Recovered;
@@ -79,12 +79,12 @@ public final class Situation {
         this(logBytesMax, NODES);
     }
 
-    private Situation(long logBytesMax, List<String> founders) {
-        Members members = Logs.members(founders.toArray(String[]::new));
+    private Situation(long logBytesMax, List<String> initialMembers) {
+        Members members = Logs.members(initialMembers.toArray(String[]::new));
         for (String node : NODES) {
             Peer self = Logs.peer(node);
             Recovered nothing =
-                    new Recovered(self.incarnation(), Logs.LIFE, Ballot.NONE, EntryId.NONE, members, List.of());
+                    new Recovered(self.incarnation(), Logs.GATEWAY_ID, Ballot.NONE, EntryId.NONE, members, List.of());
             ReplicatedLog log = new ReplicatedLog(self, new LogSettings(T, logBytesMax, 0), nothing);
             logs.put(node, log);
             log.machineReady(0);
@@ -111,12 +111,12 @@ public final class Situation {
     }
 
     /** A group with these initial members that n2 leads. n1 runs even if it is not one of them. */
-    static Situation following(List<String> founders) {
-        Situation situation = new Situation(64 << 20, founders);
+    static Situation following(List<String> initialMembers) {
+        Situation situation = new Situation(64 << 20, initialMembers);
         situation.leads = "n2";
         situation.logged("n2", situation.leader().fence(1, 1, situation.now));
         situation.logged("n2", situation.leader().lead(1, situation.moment()));
-        if (!founders.contains("n1")) {
+        if (!initialMembers.contains("n1")) {
             situation.cut.add("n1");
         }
         situation.runs(T.multipliedBy(4));
@@ -151,8 +151,8 @@ public final class Situation {
         }
     }
 
-    void orders(Order order) {
-        logged("n1", Logs.ordered(leader(), ++batch, order, moment()));
+    void orders(AdminRequest adminRequest) {
+        logged("n1", Logs.ordered(leader(), ++batch, adminRequest, moment()));
         deliver();
     }
 
@@ -183,7 +183,7 @@ public final class Situation {
     List<String> sentences(Finding.Kind kind) {
         return explained().findings().stream()
                 .filter(finding -> finding.kind() == kind)
-                .map(Finding::sentence)
+                .map(Finding::message)
                 .toList();
     }
 

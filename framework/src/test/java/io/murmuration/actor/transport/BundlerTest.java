@@ -69,7 +69,7 @@ final class BundlerTest {
     }
 
     @Test
-    void aPeerGetsNoBundleUntilItSaysThatItReadsThem() {
+    void peerGetsNoBundleUntilItAnnouncesSupport() {
         assertThat(turn(1, 2)).containsExactly("1", "2");
 
         bundler.announced(OLDER);

@@ -41,7 +41,7 @@ final class LinkFuzzTest {
     }
 
     @Test
-    void aDamagedHandshakeIsAcceptedOrRefusedWithinAFewKilobytes() {
+    void corruptHandshakeIsAcceptedOrRefusedWithinAFewKilobytes() {
         for (int i = 0; i < 5_000; i++) {
             byte[] bytes = fuzz.damage(greeting());
             Link link = new Link(pipe, () -> {});
@@ -54,7 +54,7 @@ final class LinkFuzzTest {
     }
 
     @Test
-    void damagedFramesAreDeliveredDroppedOrRefusedWithoutAllocatingMuch() throws IOException {
+    void corruptFramesAreDeliveredDroppedOrRefusedWithoutAllocatingMuch() throws IOException {
         List<byte[]> valid = new ArrayList<>();
         Link sender = opened();
         for (Wire wire : WireSamples.wires().values()) {
@@ -124,7 +124,7 @@ final class LinkFuzzTest {
             out.octet(1);
             out.text("g");
             out.uuid(WireSamples.GROUP);
-            out.uuid(WireSamples.LIFE);
+            out.uuid(WireSamples.GATEWAY_ID);
         }
 
         assertThatThrownBy(() -> WireSerializer.read(bytes.flip(), "nb"))

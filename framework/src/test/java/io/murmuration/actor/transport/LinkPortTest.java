@@ -70,7 +70,7 @@ class LinkPortTest {
     }
 
     @Test
-    void whatIsSentEitherWayArrivesInOrder() {
+    void messagesArriveInOrderInBothDirections() {
         assertThat(a.send(B, wire("nobody there yet"))).isFalse();
         connect();
         for (int i = 0; i < 1_000; i++) {
@@ -84,7 +84,7 @@ class LinkPortTest {
     }
 
     @Test
-    void whatOneTurnOfALoopSaysArrivesInOrderToo() {
+    void messagesSentInOneEventLoopTurnArriveInOrder() {
         connect();
         for (int turn = 0; turn < 100; turn++) {
             int first = 10 * turn;
@@ -100,7 +100,7 @@ class LinkPortTest {
     }
 
     @Test
-    void theOnlyMessageOfALoopThatStaysBehindArrives() {
+    void singleMessageOfABusyEventLoopIsFlushed() {
         connect();
         CompletableFuture<Void> arrived = new CompletableFuture<>();
 
@@ -125,7 +125,7 @@ class LinkPortTest {
 
     /** A fold may be slow, and other groups' heartbeats use the same connection. */
     @Test
-    void whatALoopKeepsForTheEndOfItsTurnHoldsNoOtherLoopUp() throws Exception {
+    void unflushedMessagesOfABlockedLoopDoNotDelayOtherLoops() throws Exception {
         connect();
         EventLoop busy = loop("busy");
         EventLoop other = loop("other");
@@ -166,7 +166,7 @@ class LinkPortTest {
     }
 
     @Test
-    void whatIsForNobodyOrCannotBeReadIsLostAndTheRestArrives() {
+    void messagesForUnknownRecipientsAreDroppedAndOthersArrive() {
         connect();
         Links.Other other = a.links.other(B);
         assertThat(a.links.send(other, Link.path("bank/machine"), wire("for nobody")))
@@ -189,7 +189,7 @@ class LinkPortTest {
     }
 
     @Test
-    void whoTakesNothingHoldsNobodyUpAndGetsWhatWasKeptLater() throws Exception {
+    void stalledReceiverDoesNotBlockTheSenderAndGetsBufferedMessagesLater() throws Exception {
         connect();
         CountDownLatch go = new CountDownLatch(1);
         CompletableFuture<Void> blocked = new CompletableFuture<>();
@@ -221,7 +221,7 @@ class LinkPortTest {
     }
 
     @Test
-    void whoDoesNotKnowTheTokenIsNotTaken() throws Exception {
+    void connectionWithoutTheTokenIsRejected() throws Exception {
         a.port.dial(B, b.at(), UUID.randomUUID());
         try (Socket stranger = new Socket(InetAddress.getLoopbackAddress(), b.at().getPort())) {
             stranger.getOutputStream().write(frame(new byte[50]));
@@ -266,7 +266,7 @@ class LinkPortTest {
     }
 
     @Test
-    void whoIsNotHeardAnyMoreIsNotSentTo() throws Exception {
+    void linkIsClosedWhenThePeerStopsResponding() throws Exception {
         // It completes the handshake and then falls silent.
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             UUID token = UUID.randomUUID();
@@ -294,7 +294,7 @@ class LinkPortTest {
     }
 
     @Test
-    void whoHasNothingToSayIsKeptWhenItIsThere() {
+    void linkToAHealthyPeerThatSendsNothingStaysOpen() {
         connect();
         a.send(B, wire("one way"));
         assertThat(atB.receiveMessage()).isEqualTo(wire("one way"));
@@ -304,7 +304,7 @@ class LinkPortTest {
     }
 
     @Test
-    void whoWasStartedAnewIsConnectedWithAgain() throws Exception {
+    void reconnectsToARestartedPeer() throws Exception {
         connect();
         b.close();
         await().atMost(10, SECONDS).until(() -> !a.links.other(B).linked());
@@ -319,7 +319,7 @@ class LinkPortTest {
      * As when the process is out of file descriptors: the connection waits in the backlog, and the socket stays ready.
      */
     @Test
-    void whoCannotBeTakenIsTakenLaterAndKeepsNoLoopBusy() throws Exception {
+    void failedAcceptIsRetriedLaterWithoutSpinning() throws Exception {
         AtomicBoolean full = new AtomicBoolean(true);
         AtomicInteger tries = new AtomicInteger();
         b.close();

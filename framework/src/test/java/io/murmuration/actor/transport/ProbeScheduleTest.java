@@ -17,7 +17,7 @@ class ProbeScheduleTest {
         Set<String> reset = new HashSet<>();
         for (int tick = 0; tick < 100; tick++) {
             reset.addAll(schedule.tick(Set.of("a:1", "b:1")));
-            if (tick % ProbeSchedule.PATIENCE_TICKS == 0) {
+            if (tick % ProbeSchedule.TIMEOUT_TICKS == 0) {
                 schedule.answered("a:1");
             }
         }

@@ -3,8 +3,8 @@ package io.murmuration.actor.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.Wire;
-import io.murmuration.actor.codec.CodecUserTest;
 import io.murmuration.actor.format.WireSamples;
+import io.murmuration.codec.CodecUserTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

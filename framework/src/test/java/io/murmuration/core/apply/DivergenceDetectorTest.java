@@ -45,7 +45,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void goesOnWithTheMajority() {
+    void continuesWhenItsHashMatchesTheMajority() {
         assertThat(own(10, 7)).isNull();
         assertThat(says(SECOND, 10, 7)).isNull();
         assertThat(says(THIRD, 10, 8)).as("the other one stops itself").isNull();
@@ -53,7 +53,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void stopsWhereAMajoritySaysOtherwise() {
+    void stopsWhenAMajorityReportsAnotherHash() {
         own(10, 7);
         says(SECOND, 10, 7);
         own(20, 7);
@@ -71,7 +71,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void judgesWhenItReachesAnIndexThatWasReportedBefore() {
+    void comparesEarlierReportsWhenItReachesTheirIndex() {
         assertThat(says(SECOND, 10, 8)).isNull();
         assertThat(says(THIRD, 10, 8)).isNull();
 
@@ -79,7 +79,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void countsNobodyButTheVotersAtThatIndex() {
+    void countsOnlyTheVotersAtThatIndex() {
         Peer formerDisk = new Peer("n3", new UUID(5, 5));
         Peer stranger = new Peer("n9", new UUID(0, 9));
         own(10, 7);
@@ -106,7 +106,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void aLearnerJudgesItselfToo() {
+    void learnerDetectsItsOwnDivergenceToo() {
         Members members = new Members(List.of(SECOND, THIRD), List.of(), List.of(SELF));
         divergence.own(hash(10, 7), members, out);
 
@@ -115,7 +115,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void withoutAMajorityAllWarnOnceAndNobodyStops() {
+    void withoutAMajorityHashWarnsOnceAndDoesNotStop() {
         for (long index = 10; index <= 30; index += 10) {
             assertThat(own(index, 7)).isNull();
             assertThat(says(SECOND, index, 8)).isNull();
@@ -132,7 +132,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void saysNothingWhileTheOthersMayStillAgree() {
+    void doesNotWarnWhileAMajorityMayStillAgree() {
         own(10, 7);
         says(SECOND, 10, 8);
 
@@ -140,7 +140,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void warnsInTheEndIfWhoIsMissingNeverReports() {
+    void warnsEventuallyIfTheDecidingVoterNeverReports() {
         own(10, 7);
         says(SECOND, 10, 8);
         for (int more = 1; more <= DivergenceDetector.OWN_MAX; more++) {
@@ -151,7 +151,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void ignoresWhatComesTooLate() {
+    void ignoresReportsForIndicesThatItNoLongerRetains() {
         for (int index = 1; index <= DivergenceDetector.OWN_MAX + 1; index++) {
             own(index, 7);
         }
@@ -176,7 +176,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void judgesNothingOfAStateThatWasReplaced() {
+    void discardsItsOwnHashesWhenASnapshotReplacesTheState() {
         own(10, 7);
         divergence.restored(15);
 
@@ -185,7 +185,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void hearsNothingOfWhoEncodesRepliesOtherwise() {
+    void ignoresHashesOfMembersWithAnotherReplyEncoding() {
         own(10, 7);
 
         assertThat(saysOtherwise(SECOND, 10, 8)).isNull();
@@ -197,7 +197,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void aMajorityIsOneOfAllVotersWhoeverIsComparable() {
+    void majorityCountsAllVotersIncludingThoseWithAnotherReplyEncoding() {
         own(10, 7);
 
         assertThat(saysOtherwise(SECOND, 10, 8)).isNull();
@@ -206,7 +206,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void whatItPassesWithoutAValueTakesNoRoom() {
+    void reportsForSkippedIndicesAreEvicted() {
         for (int index = 1; index <= DivergenceDetector.AHEAD_MAX; index++) {
             says(SECOND, index, 8);
             says(THIRD, index, 8);
@@ -231,7 +231,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void tellsNoEarlierAgreementThanOneOfTheSameEpoch() {
+    void errorCitesNoAgreementFromAnEarlierEpoch() {
         agree(630);
 
         assertThat(differ(660))
@@ -250,7 +250,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void aLaterAgreementSaysNothingOfAnEarlierEpoch() {
+    void errorCitesNoAgreementFromALaterEpoch() {
         own(640, 7);
         agree(650);
         says(SECOND, 640, 8);
@@ -260,7 +260,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void saysThatASnapshotMayHaveBroughtTheDifference() {
+    void errorMentionsASnapshotThatWasRestoredInTheSameEpoch() {
         agree(650);
         divergence.restored(660);
 
@@ -274,7 +274,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void remembersTheLowestOfTooManyReports() {
+    void keepsTheLowestIndicesWhenTooManyReportsAreAhead() {
         for (int index = 2 * DivergenceDetector.AHEAD_MAX; index >= 1; index--) {
             says(SECOND, index, 8);
             says(THIRD, index, 8);
@@ -296,17 +296,17 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void aGroupWithoutVotersAgreesOnNothing() {
+    void groupWithoutVotersNeverReportsDivergence() {
         assertThat(divergence.own(hash(10, 7), Members.NONE, out)).isNull();
         assertThat(says(SECOND, 10, 8)).isNull();
         assertThat(out).isEmpty();
     }
 
     @Test
-    void aMachineReportsAtFixedIndicesAndStopsBeforeItAnswers() {
+    void machineReportsAtFixedIndicesAndStopsWithoutAnsweringOnDivergence() {
         Machine<List<String>> machine = Till.fresh(MachineSettings.DEFAULT.withHashEvery(3));
         List<Entry> log = new ArrayList<>(List.of(
-                entry(1, Till.open(Till.LIFE, "n1")),
+                entry(1, Till.open(Till.GATEWAY_ID, "n1")),
                 entry(2, Till.proposed(1, 1, 1, new Till.Pay("a"))),
                 entry(3, new Payload.NoOp())));
 

@@ -29,13 +29,13 @@ class ExactlyOncePropertyTest {
 
     /** A Gateway that sends each command one to four times, late and out of order, within its window. */
     private static List<Payload> copiesOf(int gateway, long session, Random random) {
-        int serials = 1 + random.nextInt(120);
+        int sequences = 1 + random.nextInt(120);
         List<Payload> copies = new ArrayList<>();
         List<long[]> order = new ArrayList<>();
-        for (long serial = 1; serial <= serials; serial++) {
+        for (long sequence = 1; sequence <= sequences; sequence++) {
             int times = random.nextInt(3) == 0 ? 1 + random.nextInt(4) : 1;
             for (int copy = 0; copy < times; copy++) {
-                order.add(new long[] {serial * 10 + random.nextInt(150), serial});
+                order.add(new long[] {sequence * 10 + random.nextInt(150), sequence});
             }
         }
         order.sort((a, b) -> Long.compare(a[0], b[0]));
@@ -46,8 +46,8 @@ class ExactlyOncePropertyTest {
     }
 
     /** The command depends only on the sequence number, so all copies carry the same one. */
-    private static Object commandOf(int gateway, long serial) {
-        return serial % 7 == 0 ? new Till.Refuse("r" + serial) : new Till.Pay(gateway + "-" + serial);
+    private static Object commandOf(int gateway, long sequence) {
+        return sequence % 7 == 0 ? new Till.Refuse("r" + sequence) : new Till.Pay(gateway + "-" + sequence);
     }
 
     private static History history(long seed) {
@@ -72,7 +72,7 @@ class ExactlyOncePropertyTest {
             }
             Payload.Proposed next = (Payload.Proposed) queues.get(gateway).get(at[gateway]++);
             log.add(entry(log.size() + 1, next));
-            proposed.putIfAbsent(gateway + 1 + "-" + next.serial(), (long) log.size());
+            proposed.putIfAbsent(gateway + 1 + "-" + next.sequence(), (long) log.size());
         }
         return new History(log, proposed);
     }
@@ -82,7 +82,7 @@ class ExactlyOncePropertyTest {
         Set<String> seen = new HashSet<>();
         return log.stream()
                 .map(entry -> entry.payload() instanceof Payload.Proposed copy
-                                && !seen.add(copy.session() + "-" + copy.serial())
+                                && !seen.add(copy.session() + "-" + copy.sequence())
                         ? entry(entry.index(), new Payload.NoOp())
                         : entry)
                 .toList();
@@ -113,7 +113,7 @@ class ExactlyOncePropertyTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     @DisplayName("replicas that are fed the same log in different pieces are equal")
-    void replicasFedInDifferentPiecesAreEqual(long start) {
+    void replicasThatApplyTheLogInDifferentBatchesAreEqual(long start) {
         for (long seed = start * HISTORIES; seed < (start + 1) * HISTORIES; seed++) {
             List<Entry> log = history(seed).log();
             Machine<List<String>> one = Till.fresh();
@@ -137,7 +137,7 @@ class ExactlyOncePropertyTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     @DisplayName("whatever lowest, eviction and order do, no serial takes effect twice, and each effect is told")
-    void noSerialTakesEffectTwiceWhateverLowestAndEvictionDo(long start) {
+    void noCommandAppliesTwiceDespiteWatermarkChangesAndEviction(long start) {
         for (long seed = start * HISTORIES; seed < (start + 1) * HISTORIES; seed++) {
             Random random = new Random(seed);
             Machine<List<String>> machine = Till.bounded(2, 3_000 + random.nextInt(3_000));
@@ -150,9 +150,9 @@ class ExactlyOncePropertyTest {
                     continue;
                 }
                 long session = opened.get(random.nextInt(Math.min(5, opened.size())));
-                long serial = 1L + random.nextInt(40);
-                long lowest = Math.max(1, serial - random.nextInt(30));
-                log.add(entry(index, Till.proposed(session, serial, lowest, new Till.Pay(session + "-" + serial))));
+                long sequence = 1L + random.nextInt(40);
+                long lowest = Math.max(1, sequence - random.nextInt(30));
+                log.add(entry(index, Till.proposed(session, sequence, lowest, new Till.Pay(session + "-" + sequence))));
             }
 
             List<Outcome> told = Till.outcomes(Till.fedInPieces(machine, log, random));

@@ -4,6 +4,9 @@ import static io.murmuration.core.apply.Scripted.mail;
 import static io.murmuration.core.apply.Scripted.timer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.leader.LeaderPort;
+import io.murmuration.core.apply.leader.TickSchedule;
+import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Intervention.Kind;

@@ -39,7 +39,7 @@ class ImageTest {
     private static Image<?> imageAt(int index) {
         Machine<List<String>> machine = Till.fresh();
         List<Entry> log = new ArrayList<>(List.of(
-                entry(1, open(Till.LIFE, "n1")),
+                entry(1, open(Till.GATEWAY_ID, "n1")),
                 entry(2, new Payload.MembersSet(Members.voting(List.of(Till.SELF)))),
                 entry(3, proposed(1, 1, 1, new Till.Note()))));
         log.addAll(noOps(4, index - 3));
@@ -52,7 +52,7 @@ class ImageTest {
     }
 
     @Test
-    void holdsAllThatTheMachineIs() {
+    void containsTheLastEntryConfigurationTimeSessionsAndState() {
         Image<?> image = imageAt(5);
 
         assertThat(image.last()).isEqualTo(entry(5, new Payload.NoOp()).id());
@@ -82,7 +82,7 @@ class ImageTest {
     }
 
     @Test
-    void waitsForAsManyBytesAgainAfterAFailure() {
+    void waitsForTheFullSizeThresholdAgainAfterAFailure() {
         Machine<List<String>> machine = Till.fresh(SMALL);
         machine.committed(noOps(1, 13), true);
         machine.committed(noOps(14, 50), true);
@@ -113,7 +113,7 @@ class ImageTest {
     @Test
     void neverChangesAfterItWasTaken() {
         Machine<List<String>> machine = Till.fresh();
-        machine.committed(List.of(entry(1, open(Till.LIFE, "n1"))), true);
+        machine.committed(List.of(entry(1, open(Till.GATEWAY_ID, "n1"))), true);
         Image<?> image = only(Effect.Take.class, machine.snapshotNow()).get(0).image();
 
         machine.committed(List.of(entry(2, proposed(1, 1, 1, new Till.Pay("later")))), true);
@@ -165,7 +165,7 @@ class ImageTest {
     }
 
     @Test
-    void neverFallsBack() {
+    void refusesASnapshotAtOrBelowTheAppliedIndex() {
         Machine<List<String>> machine = Till.fresh();
         machine.committed(noOps(1, 5), true);
 
@@ -177,7 +177,7 @@ class ImageTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void aMachineThatWentThroughSnapshotsIsEqualInAllItDoes(long block) {
+    void machineRestoredFromSnapshotsBehavesLikeOneThatAppliedTheWholeLog(long block) {
         int dropped = 0;
         for (long seed = block * 40; seed < (block + 1) * 40; seed++) {
             Random random = new Random(seed);
@@ -236,9 +236,9 @@ class ImageTest {
                 sessions.add(index);
             } else if (dice < 17) {
                 long session = sessions.get(sessions.size() - 1 - random.nextInt(Math.min(6, sessions.size())));
-                long serial = 1L + random.nextInt(30);
-                Object command = random.nextInt(3) == 0 ? new Till.Note() : new Till.Pay(session + "-" + serial);
-                payload = proposed(session, serial, Math.max(1, serial - random.nextInt(20)), command);
+                long sequence = 1L + random.nextInt(30);
+                Object command = random.nextInt(3) == 0 ? new Till.Note() : new Till.Pay(session + "-" + sequence);
+                payload = proposed(session, sequence, Math.max(1, sequence - random.nextInt(20)), command);
             } else if (dice == 18) {
                 payload = new Payload.MembersSet(Members.voting(List.of(Till.SELF)));
             }

@@ -4,12 +4,17 @@ import static io.murmuration.core.apply.Scripted.mail;
 import static io.murmuration.core.apply.Scripted.timer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.leader.DeliveryLimits;
+import io.murmuration.core.apply.leader.DryRunCopy;
+import io.murmuration.core.apply.leader.LeaderPort;
+import io.murmuration.core.apply.leader.LeaderTasks;
+import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;

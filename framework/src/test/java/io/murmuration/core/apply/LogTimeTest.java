@@ -20,7 +20,7 @@ class LogTimeTest {
 
     /** Otherwise no lease or session would expire for an hour. */
     @Test
-    void elapsedGoesOnBehindAClockThatWasAnHourAheadAndIsSetRight() {
+    void elapsedTimeAdvancesAfterAClockThatWasAnHourAheadIsCorrected() {
         long hour = 3_600_000;
         LogTime ahead = LogTime.START.at(5_000).at(5_000 + hour);
 
@@ -33,7 +33,7 @@ class LogTimeTest {
     }
 
     @Test
-    void clocksThatDifferALittleDoNotAddUpWhereLeadersChange() {
+    void clockSkewDoesNotAccumulateAcrossLeaderChanges() {
         LogTime time = LogTime.START.at(100_000);
         for (int change = 0; change < 50; change++) {
             time = time.at(90_000 + change).at(100_000 + change);
@@ -52,7 +52,7 @@ class LogTimeTest {
     }
 
     @Test
-    void survivesTheStrangestClocks() {
+    void handlesExtremeClockValues() {
         LogTime time =
                 LogTime.START.at(Long.MIN_VALUE).at(1).at(Long.MAX_VALUE).at(0).at(Long.MAX_VALUE);
 

@@ -25,7 +25,7 @@ class LoggedTimeTest {
     @Test
     void refusesACommandOfASessionThatExpiredAndNeverFoldsIt() {
         Machine<List<String>> machine = Till.fresh();
-        machine.committed(List.of(entry(1, open(Till.LIFE, "n1"))), true);
+        machine.committed(List.of(entry(1, open(Till.GATEWAY_ID, "n1"))), true);
         List<Entry> log = new ArrayList<>();
         for (long index = 2; index <= 363; index++) {
             log.add(new Entry(new EntryId(index, 1), 10_000 * index, new Payload.NoOp()));
@@ -39,20 +39,20 @@ class LoggedTimeTest {
     }
 
     @Test
-    void whatAFoldIsToldIsTheSameOnEveryNodeAndNeverRunsBackwards() {
+    void foldsSeeTheSameMonotonicTimeOnEveryNode() {
         for (long seed = 1; seed <= 50; seed++) {
             Random random = new Random(seed);
-            List<Entry> log = new ArrayList<>(List.of(entry(1, open(Till.LIFE, "n1"))));
+            List<Entry> log = new ArrayList<>(List.of(entry(1, open(Till.GATEWAY_ID, "n1"))));
             long clock = 1_000_000_000;
             long term = 1;
-            for (long serial = 1; serial <= 40; serial++) {
+            for (long sequence = 1; sequence <= 40; sequence++) {
                 if (random.nextInt(5) == 0) {
                     term++;
                     clock += random.nextLong(200_000_000) - 100_000_000; // a new leader with a different clock
                 }
                 clock += random.nextInt(20_000);
                 EntryId id = new EntryId(log.size() + 1, term);
-                log.add(new Entry(id, clock, proposed(1, serial, 1, new Till.Note())));
+                log.add(new Entry(id, clock, proposed(1, sequence, 1, new Till.Note())));
             }
             Machine<List<String>> first = Till.fresh();
             Machine<List<String>> second = Till.fresh();

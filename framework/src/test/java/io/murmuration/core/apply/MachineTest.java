@@ -10,6 +10,7 @@ import static io.murmuration.core.apply.Till.proposed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -40,23 +41,24 @@ class MachineTest {
     }
 
     private void opened() {
-        feed(open(Till.LIFE, "n1"));
+        feed(open(Till.GATEWAY_ID, "n1"));
     }
 
     @Test
-    void tellsLogItsIndexFirst() {
+    void reportsItsAppliedIndexToTheLogAtStart() {
         assertThat(machine.start()).containsExactly(new Effect.Ready(0));
     }
 
     @Test
-    void opensOneSessionPerLifeAndAnswersEachTime() {
-        List<Effect> effects = feed(open(Till.LIFE, "n1"), open(Till.OTHER_LIFE, "n2"), open(Till.LIFE, "n1"));
+    void opensOneSessionPerGatewayInstanceAndAnswersEveryOpen() {
+        List<Effect> effects =
+                feed(open(Till.GATEWAY_ID, "n1"), open(Till.OTHER_GATEWAY_ID, "n2"), open(Till.GATEWAY_ID, "n1"));
 
         assertThat(only(Effect.Answer.class, effects))
                 .containsExactly(
-                        new Effect.Answer("n1", new ClientRpc.Opened(Till.LIFE, 1)),
-                        new Effect.Answer("n2", new ClientRpc.Opened(Till.OTHER_LIFE, 2)),
-                        new Effect.Answer("n1", new ClientRpc.Opened(Till.LIFE, 1)));
+                        new Effect.Answer("n1", new ClientRpc.Opened(Till.GATEWAY_ID, 1)),
+                        new Effect.Answer("n2", new ClientRpc.Opened(Till.OTHER_GATEWAY_ID, 2)),
+                        new Effect.Answer("n1", new ClientRpc.Opened(Till.GATEWAY_ID, 1)));
     }
 
     @Test
@@ -72,7 +74,7 @@ class MachineTest {
                         new Effect.Answer(
                                 "n1",
                                 new ClientRpc.Outcomes(
-                                        Till.LIFE,
+                                        Till.GATEWAY_ID,
                                         1,
                                         List.of(
                                                 new Outcome(1, 2, new Reply.Replied(encoded(0))),
@@ -81,7 +83,7 @@ class MachineTest {
     }
 
     @Test
-    void answersNobodyForEntriesThatItsNodeDidNotLead() {
+    void sendsNoRepliesForEntriesThatItsNodeDidNotLead() {
         opened();
 
         List<Effect> effects = machine.committed(List.of(entry(2, proposed(1, 1, 1, new Till.Pay("a")))), false);
@@ -102,9 +104,10 @@ class MachineTest {
     }
 
     @Test
-    void refusesWithoutFoldingWhenTheSessionIsUnknownOrTheSerialForgotten() {
+    void refusesWithoutFoldingAnUnknownSessionOrAnEvictedSequenceNumber() {
         Machine<List<String>> small = Till.bounded(1, 1_000);
-        small.committed(List.of(entry(1, open(Till.LIFE, "n1")), entry(2, open(Till.OTHER_LIFE, "n2"))), true);
+        small.committed(
+                List.of(entry(1, open(Till.GATEWAY_ID, "n1")), entry(2, open(Till.OTHER_GATEWAY_ID, "n2"))), true);
 
         List<Effect> effects = small.committed(
                 List.of(
@@ -118,11 +121,11 @@ class MachineTest {
                         new Effect.Answer(
                                 "n1",
                                 new ClientRpc.Outcomes(
-                                        Till.LIFE, 1, List.of(new Outcome(1, 0, new Reply.SessionUnknown())))),
+                                        Till.GATEWAY_ID, 1, List.of(new Outcome(1, 0, new Reply.SessionUnknown())))),
                         new Effect.Answer(
                                 "n2",
                                 new ClientRpc.Outcomes(
-                                        Till.OTHER_LIFE, 2, List.of(new Outcome(1, 0, new Reply.Forgotten())))));
+                                        Till.OTHER_GATEWAY_ID, 2, List.of(new Outcome(1, 0, new Reply.Forgotten())))));
     }
 
     @Test
@@ -145,7 +148,7 @@ class MachineTest {
     }
 
     @Test
-    void cutsAReasonThatIsTooLong() {
+    void truncatesALongRejectionReason() {
         opened();
 
         List<Effect> effects = feed(proposed(1, 1, 1, new Till.Refuse("x".repeat(1_000_000))));
@@ -184,7 +187,7 @@ class MachineTest {
 
         assertThat(machine.state()).containsExactly("a");
         assertThat(machine.applied().index()).isEqualTo(2);
-        assertThat(outcomes(effects)).extracting(Outcome::serial).containsExactly(1L);
+        assertThat(outcomes(effects)).extracting(Outcome::sequence).containsExactly(1L);
         Effect last = effects.get(effects.size() - 1);
         assertThat(last).isInstanceOf(Effect.Stop.class);
         FoldFailed failed = (FoldFailed) ((Effect.Stop) last).cause();
@@ -209,12 +212,12 @@ class MachineTest {
 
             List<Effect> effects = fresh.committed(
                     List.of(
-                            entry(1, open(Till.LIFE, "n1")),
+                            entry(1, open(Till.GATEWAY_ID, "n1")),
                             entry(2, proposed(1, 1, 1, new Till.Pay("a"))),
                             entry(3, proposed(1, 2, 1, new Till.Pay("b")))),
                     true);
 
-            assertThat(outcomes(effects)).extracting(Outcome::serial).containsExactly(1L);
+            assertThat(outcomes(effects)).extracting(Outcome::sequence).containsExactly(1L);
             assertThat(only(Effect.Stop.class, effects))
                     .singleElement()
                     .satisfies(stop -> assertThat(stop.cause())
@@ -231,7 +234,7 @@ class MachineTest {
     }
 
     @Test
-    void goesOnFailingAtTheSameEntry() {
+    void neverAdvancesPastAnEntryWhoseFoldThrew() {
         opened();
         feed(proposed(1, 1, 1, new Till.Burn()), proposed(1, 2, 1, new Till.Pay("b")));
 
@@ -242,14 +245,14 @@ class MachineTest {
     }
 
     @Test
-    void stopsAtACommandThatCannotBeDecodedOrIsNone() {
+    void stopsAtAPayloadThatIsUndecodableOrNotACommand() {
         Encoded garbage = new Encoded(1, "io.gone.Command", new byte[] {1, 2, 3});
         opened();
 
         List<Effect> undecodable = feed(new Payload.Proposed(1, 1, 1, garbage));
         Machine<List<String>> other = Till.fresh();
-        List<Effect> noCommand =
-                other.committed(List.of(entry(1, open(Till.LIFE, "n1")), entry(2, proposed(1, 1, 1, "text"))), true);
+        List<Effect> noCommand = other.committed(
+                List.of(entry(1, open(Till.GATEWAY_ID, "n1")), entry(2, proposed(1, 1, 1, "text"))), true);
 
         assertThat(only(Effect.Stop.class, undecodable))
                 .singleElement()
@@ -293,8 +296,9 @@ class MachineTest {
     }
 
     @Test
-    void saysTheSameOfAnUnencodableReplyOnEveryNode() {
-        List<Entry> log = List.of(entry(1, open(Till.LIFE, "n1")), entry(2, proposed(1, 1, 1, new Till.Opaque())));
+    void cachesTheSameOutcomeForAnUnencodableReplyOnEveryNode() {
+        List<Entry> log =
+                List.of(entry(1, open(Till.GATEWAY_ID, "n1")), entry(2, proposed(1, 1, 1, new Till.Opaque())));
         Machine<List<String>> other = Till.fresh();
 
         machine.committed(log, true);
@@ -305,7 +309,7 @@ class MachineTest {
     }
 
     @Test
-    void refusesAReplyThatWouldVanishOnTheWire() {
+    void reportsAReplyAboveTheMessageLimitAsUnencodable() {
         opened();
 
         List<Effect> effects =
@@ -320,11 +324,11 @@ class MachineTest {
     }
 
     @Test
-    void splitsAnswersThatWouldVanishOnTheWire() {
+    void splitsRepliesToStayWithinTheMessageLimit() {
         opened();
         Payload[] payloads = new Payload[20];
-        for (int serial = 1; serial <= 20; serial++) {
-            payloads[serial - 1] = proposed(1, serial, 1, new Till.Fill(serial == 7 ? 125_000 : 20_000));
+        for (int sequence = 1; sequence <= 20; sequence++) {
+            payloads[sequence - 1] = proposed(1, sequence, 1, new Till.Fill(sequence == 7 ? 125_000 : 20_000));
         }
 
         List<Effect> effects = feed(payloads);
@@ -341,7 +345,7 @@ class MachineTest {
 
     @Test
     void batchesAnswersPerGatewayAndSlice() {
-        feed(open(Till.LIFE, "n1"), open(Till.OTHER_LIFE, "n2"));
+        feed(open(Till.GATEWAY_ID, "n1"), open(Till.OTHER_GATEWAY_ID, "n2"));
         Payload[] payloads = new Payload[100];
         for (int at = 0; at < 100; at++) {
             payloads[at] = proposed(1 + at % 2, 1 + at / 2, 1, new Till.Pay("p" + at));
@@ -356,7 +360,7 @@ class MachineTest {
     }
 
     @Test
-    void foldsInSlicesSoThatAPulseIsAnsweredInBetween() {
+    void foldsInSlicesSoThatHealthProbesAreAnsweredInBetween() {
         List<Entry> log = new ArrayList<>();
         for (long index = 1; index <= 2 * Machine.SLICE_ENTRIES + 1; index++) {
             log.add(entry(index, new Payload.NoOp()));
@@ -415,7 +419,7 @@ class MachineTest {
     void timeAndElapsedAdvanceWithEveryEntryAndNeverRunBackwards() {
         machine.committed(
                 List.of(
-                        new Entry(new EntryId(1, 1), 50_000, open(Till.LIFE, "n1")),
+                        new Entry(new EntryId(1, 1), 50_000, open(Till.GATEWAY_ID, "n1")),
                         new Entry(new EntryId(2, 1), 53_000, new Payload.NoOp()),
                         new Entry(new EntryId(3, 1), 52_000, new Payload.MembersSet(Members.NONE)),
                         new Entry(new EntryId(4, 1), 90_000, new Payload.NoOp())),

@@ -38,7 +38,7 @@ class MachineVersionsTest {
 
     private static Machine<String> opened(int version) {
         Machine<String> machine = new Machine<>(release(version), Till.MEMBERS);
-        feed(machine, Till.open(Till.LIFE, "n1"));
+        feed(machine, Till.open(Till.GATEWAY_ID, "n1"));
         return machine;
     }
 
@@ -47,8 +47,8 @@ class MachineVersionsTest {
                 Till.MEMBERS.withFeatureLevel(FeatureLevel.MANAGED_STATE).withMachineVersion(version));
     }
 
-    private static Payload note(long serial, String text) {
-        return Till.proposed(1, serial, 1, new Note(text));
+    private static Payload note(long sequence, String text) {
+        return Till.proposed(1, sequence, 1, new Note(text));
     }
 
     private static List<Effect> feed(Machine<?> machine, Payload payload) {
@@ -82,7 +82,7 @@ class MachineVersionsTest {
     }
 
     @Test
-    void anOlderReleaseTakesNoImageOfALaterVersion() {
+    void olderReleaseRefusesASnapshotOfALaterVersion() {
         Machine<String> newer = opened(2);
         feed(newer, activation(2));
         Image<?> image = newer.appliedState().image();

@@ -4,6 +4,8 @@ import static io.murmuration.core.apply.Scripted.mail;
 import static io.murmuration.core.apply.Scripted.timer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.tables.IdempotencyKeys;
+import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -15,7 +17,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.RestorePoint;
-import io.murmuration.core.model.SuccessorSnapshot;
+import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Changed;

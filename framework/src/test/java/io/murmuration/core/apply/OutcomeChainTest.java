@@ -46,7 +46,8 @@ class OutcomeChainTest {
                 return Till.CODEC.decode(encoded);
             }
         };
-        List<Entry> log = List.of(entry(1, open(Till.LIFE, "n1")), entry(2, proposed(1, 1, 1, new Till.Pay("a"))));
+        List<Entry> log =
+                List.of(entry(1, open(Till.GATEWAY_ID, "n1")), entry(2, proposed(1, 1, 1, new Till.Pay("a"))));
         Machine<List<String>> machine = new Machine<>("till", Till.machine(), refusing);
 
         List<Effect> effects = machine.committed(log, true);
@@ -56,9 +57,9 @@ class OutcomeChainTest {
     }
 
     @Test
-    void anyDifferenceInAnOutcomeIsSeenAndStays() {
+    void anyDifferenceInAnOutcomeChangesTheHash() {
         List<Entry> log = List.of(
-                entry(1, open(Till.LIFE, "n1")),
+                entry(1, open(Till.GATEWAY_ID, "n1")),
                 entry(2, proposed(1, 1, 1, new Till.Pay("a"))),
                 entry(3, proposed(1, 2, 1, new Till.Refuse("poor"))),
                 entry(4, new Payload.NoOp()));
@@ -68,8 +69,8 @@ class OutcomeChainTest {
                 with(log, 3, new Entry(new EntryId(4, 2), 4_000, noOp)),
                 with(log, 3, new Entry(new EntryId(4, 1), 4_001, noOp)),
                 with(log, 3, entry(4, new Payload.MembersSet(Members.NONE))),
-                with(log, 3, entry(4, open(Till.LIFE, "n1"))),
-                with(log, 3, entry(4, open(Till.OTHER_LIFE, "n1"))),
+                with(log, 3, entry(4, open(Till.GATEWAY_ID, "n1"))),
+                with(log, 3, entry(4, open(Till.OTHER_GATEWAY_ID, "n1"))),
                 with(log, 2, entry(3, proposed(1, 2, 1, new Till.Fill(1)))),
                 with(log, 2, entry(3, proposed(1, 2, 1, new Till.Opaque()))),
                 with(log, 2, entry(3, proposed(1, 1, 1, new Till.Pay("a")))),
@@ -83,16 +84,16 @@ class OutcomeChainTest {
     }
 
     @Test
-    void theWordsOfARejectionAreNoPartOfIt() {
-        List<Entry> log =
-                List.of(entry(1, open(Till.LIFE, "n1")), entry(2, proposed(1, 1, 1, new Till.Refuse("too poor"))));
+    void rejectionTextDoesNotAffectTheHash() {
+        List<Entry> log = List.of(
+                entry(1, open(Till.GATEWAY_ID, "n1")), entry(2, proposed(1, 1, 1, new Till.Refuse("too poor"))));
 
         assertThat(chainOf(with(log, 1, entry(2, proposed(1, 1, 1, new Till.Refuse("too por"))))))
                 .isEqualTo(chainOf(log));
     }
 
     @Test
-    void forgetsWithEachEpochWhatWasBefore() {
+    void hashChainRestartsWithEachEpoch() {
         MachineSettings settings = MachineSettings.DEFAULT.withHashEvery(2);
         Machine<List<String>> one = Till.fresh(settings);
         Machine<List<String>> other = Till.fresh(settings);
@@ -110,10 +111,10 @@ class OutcomeChainTest {
     }
 
     @Test
-    void isTheSameHoweverEntriesAreFed() {
-        List<Entry> log = new ArrayList<>(List.of(entry(1, open(Till.LIFE, "n1"))));
-        for (int serial = 1; serial <= 900; serial++) {
-            log.add(entry(log.size() + 1, proposed(1, serial, 1, new Till.Note())));
+    void hashDoesNotDependOnHowEntriesAreBatched() {
+        List<Entry> log = new ArrayList<>(List.of(entry(1, open(Till.GATEWAY_ID, "n1"))));
+        for (int sequence = 1; sequence <= 900; sequence++) {
+            log.add(entry(log.size() + 1, proposed(1, sequence, 1, new Till.Note())));
         }
         Machine<List<String>> one = Till.fresh();
         Machine<List<String>> other = Till.fresh();

@@ -4,6 +4,10 @@ import static io.murmuration.core.apply.Scripted.mail;
 import static io.murmuration.core.apply.Scripted.timer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.leader.DeliveryLimits;
+import io.murmuration.core.apply.leader.DryRunCopy;
+import io.murmuration.core.apply.leader.LeaderPort;
+import io.murmuration.core.apply.leader.LeaderTasks;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Payload;

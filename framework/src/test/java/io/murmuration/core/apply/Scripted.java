@@ -48,7 +48,7 @@ final class Scripted {
     Machine<List<String>> machine;
     long millis = START;
     long term = 1;
-    private long serial;
+    private long sequence;
 
     /** Cannot read the steps in {@link #unreadable}. */
     private final class Release implements Codec {
@@ -87,7 +87,7 @@ final class Scripted {
                         "g", Till.SELF, folds, new Release(), MachineSettings.DEFAULT.withWatchBytes(1 << 20))
                 .withId(GROUP);
         machine = new Machine<>(blueprint, MEMBERS);
-        apply(Till.open(Till.LIFE, "n1"));
+        apply(Till.open(Till.GATEWAY_ID, "n1"));
     }
 
     Scripted atLevel(int featureLevel) {
@@ -111,15 +111,15 @@ final class Scripted {
     }
 
     Payload.Proposed proposed(Encoded command) {
-        serial++;
-        return new Payload.Proposed(1, serial, serial, command);
+        sequence++;
+        return new Payload.Proposed(1, sequence, sequence, command);
     }
 
     Payload.Proposed keyed(String key, String name, Action... actions) {
         Payload.Proposed plain = proposed(name, actions);
         Encoded keyed = new KeyedCommand(key, Till.CODEC.fingerprint(new Step(name), plain.command()), plain.command())
                 .wrapped();
-        return new Payload.Proposed(1, plain.serial(), plain.lowest(), keyed);
+        return new Payload.Proposed(1, plain.sequence(), plain.lowest(), keyed);
     }
 
     /** The entries that would follow the log. */

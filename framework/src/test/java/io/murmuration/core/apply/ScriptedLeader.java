@@ -2,11 +2,16 @@ package io.murmuration.core.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.leader.DeliveryLimits;
+import io.murmuration.core.apply.leader.DryRunCopy;
+import io.murmuration.core.apply.leader.LeaderPort;
+import io.murmuration.core.apply.leader.LeaderTasks;
+import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.model.ClientRpc.Reply;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

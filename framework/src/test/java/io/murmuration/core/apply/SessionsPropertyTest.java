@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.apply.Sessions.Bounds;
 import io.murmuration.core.apply.Sessions.Gateway;
 import io.murmuration.core.apply.Sessions.Table;
+import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
@@ -106,7 +107,7 @@ class SessionsPropertyTest {
                 free(
                         this::bytes,
                         bounds.bytes(),
-                        each -> each.outcomes.replaceAll((serial, outcome) -> evicted(outcome)));
+                        each -> each.outcomes.replaceAll((sequence, outcome) -> evicted(outcome)));
             }
         }
 
@@ -127,7 +128,7 @@ class SessionsPropertyTest {
 
         private static Outcome evicted(Outcome outcome) {
             return ReplyLimits.size(outcome.reply()) > ReplyLimits.size(Reply.Unencodable.EVICTED)
-                    ? new Outcome(outcome.serial(), outcome.index(), Reply.Unencodable.EVICTED)
+                    ? new Outcome(outcome.sequence(), outcome.index(), Reply.Unencodable.EVICTED)
                     : outcome;
         }
 
@@ -155,20 +156,20 @@ class SessionsPropertyTest {
         private @Nullable Outcome answered(Proposed proposed) {
             Open session = use(proposed.session());
             if (session == null) {
-                return new Outcome(proposed.serial(), 0, new Reply.SessionUnknown());
+                return new Outcome(proposed.sequence(), 0, new Reply.SessionUnknown());
             }
             session.lowest = Math.max(
-                    session.lowest, Math.max(proposed.lowest(), Math.max(proposed.serial(), 0) - Sessions.WINDOW));
+                    session.lowest, Math.max(proposed.lowest(), Math.max(proposed.sequence(), 0) - Sessions.WINDOW));
             session.outcomes.headMap(session.lowest).clear();
-            return proposed.serial() < session.lowest
-                    ? new Outcome(proposed.serial(), 0, new Reply.Forgotten())
-                    : session.outcomes.get(proposed.serial());
+            return proposed.sequence() < session.lowest
+                    ? new Outcome(proposed.sequence(), 0, new Reply.Forgotten())
+                    : session.outcomes.get(proposed.sequence());
         }
 
         private void remember(long session, Outcome outcome) {
             Open holder = use(session);
             if (holder != null) {
-                holder.outcomes.putIfAbsent(outcome.serial(), outcome);
+                holder.outcomes.putIfAbsent(outcome.sequence(), outcome);
                 shrink();
             }
         }
@@ -206,21 +207,21 @@ class SessionsPropertyTest {
 
     private static Proposed command(long session, long[] highest, Random random) {
         int of = (int) (session % highest.length);
-        long serial = highest[of] + 1;
+        long sequence = highest[of] + 1;
         if (random.nextInt(5) == 0) {
-            serial -= random.nextInt(40);
+            sequence -= random.nextInt(40);
         } else if (random.nextInt(400) == 0) {
-            serial += random.nextInt(2 * Sessions.WINDOW);
+            sequence += random.nextInt(2 * Sessions.WINDOW);
         }
-        highest[of] = Math.max(highest[of], serial);
-        long lowest = random.nextInt(3) == 0 ? serial - random.nextInt(50) : 1;
-        return new Proposed(session, serial, lowest, new Encoded(1, "", new byte[0]));
+        highest[of] = Math.max(highest[of], sequence);
+        long lowest = random.nextInt(3) == 0 ? sequence - random.nextInt(50) : 1;
+        return new Proposed(session, sequence, lowest, new Encoded(1, "", new byte[0]));
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     @DisplayName("the table equals its model after each step, and so does one that goes on from a snapshot")
-    void equalsItsModelAlsoBehindASnapshot(long seed) {
+    void matchesItsModelAlsoAfterASnapshotRestore(long seed) {
         Random random = new Random(seed);
         Bounds bounds = new Bounds(1 + random.nextInt(LIVES), 500 + random.nextInt(40_000), Duration.ofMillis(300));
         boolean forgetsBySize = seed % 2 == 0;
@@ -269,7 +270,7 @@ class SessionsPropertyTest {
                         .isEqualTo(answered);
                 if (answered == null) {
                     Outcome outcome = new Outcome(
-                            proposed.serial(),
+                            proposed.sequence(),
                             index,
                             new Reply.Replied(new Encoded(1, "", new byte[random.nextInt(forgetsBySize ? 100 : 320)])));
                     model.remember(session, outcome);

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 class SessionsTest {
     private static final Gateway GATEWAY = new Gateway(new UUID(1, 1), "n1");
 
-    private static Proposed proposed(long session, long serial, long lowest) {
-        return new Proposed(session, serial, lowest, new Encoded(1, "", new byte[0]));
+    private static Proposed proposed(long session, long sequence, long lowest) {
+        return new Proposed(session, sequence, lowest, new Encoded(1, "", new byte[0]));
     }
 
-    private static Outcome outcome(long serial, long index) {
-        return new Outcome(serial, index, new Reply.Replied(new Encoded(1, "", new byte[100])));
+    private static Outcome outcome(long sequence, long index) {
+        return new Outcome(sequence, index, new Reply.Replied(new Encoded(1, "", new byte[100])));
     }
 
     private static Gateway gateway(int number) {
@@ -28,7 +28,7 @@ class SessionsTest {
     }
 
     @Test
-    void opensOneSessionPerLife() {
+    void opensOneSessionPerGatewayInstance() {
         Sessions sessions = new Sessions();
 
         assertThat(sessions.open(4, GATEWAY)).isEqualTo(4);
@@ -38,7 +38,7 @@ class SessionsTest {
     }
 
     @Test
-    void answersARememberedSerialWithItsFirstOutcome() {
+    void answersACachedSequenceNumberWithItsFirstOutcome() {
         Sessions sessions = new Sessions();
         sessions.open(1, GATEWAY);
         sessions.remember(1, outcome(5, 20));
@@ -50,7 +50,7 @@ class SessionsTest {
     }
 
     @Test
-    void neverAppliesASerialBelowTheLowest() {
+    void neverAppliesASequenceNumberBelowTheLowWatermark() {
         Sessions sessions = new Sessions();
         sessions.open(1, GATEWAY);
         sessions.remember(1, outcome(5, 20));
@@ -63,7 +63,7 @@ class SessionsTest {
     }
 
     @Test
-    void lowestNeverFalls() {
+    void lowWatermarkNeverDecreases() {
         Sessions sessions = new Sessions();
         sessions.open(1, GATEWAY);
 
@@ -81,12 +81,12 @@ class SessionsTest {
     }
 
     @Test
-    void forgetsBehindTheWindowWhateverTheGatewaySays() {
+    void evictsOutcomesOutsideTheWindowRegardlessOfTheGatewaysWatermark() {
         Sessions sessions = new Sessions();
         sessions.open(1, GATEWAY);
-        for (long serial = 1; serial <= 5_000; serial++) {
-            assertThat(sessions.answered(proposed(1, serial, 1))).isNull();
-            sessions.remember(1, outcome(serial, serial));
+        for (long sequence = 1; sequence <= 5_000; sequence++) {
+            assertThat(sessions.answered(proposed(1, sequence, 1))).isNull();
+            sessions.remember(1, outcome(sequence, sequence));
         }
 
         assertThat(sessions.contents().get(0).outcomes()).hasSize(Sessions.WINDOW + 1);
@@ -97,7 +97,7 @@ class SessionsTest {
     }
 
     @Test
-    void keepsAllThatAGatewayMayHaveUnderWay() {
+    void acceptsEverySequenceNumberThatAGatewayMayHaveInFlight() {
         Sessions sessions = new Sessions();
         sessions.open(1, GATEWAY);
 
@@ -107,7 +107,7 @@ class SessionsTest {
     }
 
     @Test
-    void takesNoHarmFromSenselessSerials() {
+    void invalidSequenceNumberDoesNotCorruptTheSession() {
         Sessions sessions = new Sessions();
         sessions.open(1, GATEWAY);
 
@@ -178,9 +178,9 @@ class SessionsTest {
         sessions.forgetBySize(true);
         sessions.open(1, gateway(1));
         sessions.open(2, gateway(2));
-        for (int serial = 1; serial <= 3; serial++) {
-            sessions.remember(1, outcome(serial, serial));
-            sessions.remember(2, outcome(serial, serial));
+        for (int sequence = 1; sequence <= 3; sequence++) {
+            sessions.remember(1, outcome(sequence, sequence));
+            sessions.remember(2, outcome(sequence, sequence));
         }
 
         assertThat(sessions.bytes()).isEqualTo(4 * (96 + 116));
@@ -190,7 +190,7 @@ class SessionsTest {
     }
 
     @Test
-    void aSessionWhoseRepliesWereForgottenGoesOn() {
+    void sessionAcceptsNewCommandsAfterItsRepliesWereEvicted() {
         Sessions sessions = new Sessions(new Sessions.Bounds(100, 300, Sessions.IDLE_MAX));
         sessions.open(1, gateway(1));
         sessions.remember(1, outcome(1, 10));
@@ -201,7 +201,7 @@ class SessionsTest {
     }
 
     @Test
-    void theLastSessionStaysWhateverItHolds() {
+    void onlySessionKeepsItsRepliesEvenAboveTheByteLimit() {
         Sessions sessions = new Sessions(new Sessions.Bounds(100, 1, Sessions.IDLE_MAX));
         sessions.open(1, gateway(1));
         sessions.remember(1, outcome(1, 2));
@@ -218,7 +218,7 @@ class SessionsTest {
     }
 
     @Test
-    void dropsWhatHasBeenIdleForTooLongByTheLogsTime() {
+    void expiresIdleSessionsByLogTime() {
         Sessions sessions = idleFor(1_000);
         sessions.at(elapsed(0));
         sessions.open(1, gateway(1));
@@ -255,7 +255,7 @@ class SessionsTest {
     }
 
     @Test
-    void livesAnHourByDefaultAndAClockThatJumpsCountsTenSeconds() {
+    void sessionExpiresAfterAnHourByDefaultAndNotOnAClockJump() {
         Sessions sessions = new Sessions();
         LogTime time = LogTime.START.at(1_000);
         sessions.at(time);

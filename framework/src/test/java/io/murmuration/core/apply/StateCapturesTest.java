@@ -49,7 +49,7 @@ class StateCapturesTest {
 
     private static Image<String> image(long index, long millis, long lowest, Reply reply, String state) {
         Snapshot.Session session =
-                new Snapshot.Session(1, Till.LIFE, "n1", lowest, 0, List.of(new ClientRpc.Outcome(5, 2, reply)));
+                new Snapshot.Session(1, Till.GATEWAY_ID, "n1", lowest, 0, List.of(new ClientRpc.Outcome(5, 2, reply)));
         return new Image<>(
                 new EntryId(index, 1),
                 Till.MEMBERS,
@@ -87,7 +87,7 @@ class StateCapturesTest {
     }
 
     @Test
-    void resumesFoldingWhenTheAskerFallsSilentButNotAfterOneLongPause() {
+    void resumesFoldingWhenTheRequesterFallsSilentButNotAfterOneLongPause() {
         want(ID, 1, 0, true);
         commit(1, 2);
 

@@ -24,8 +24,8 @@ public final class Till {
     /** The reply shape of an unknown codec. */
     static final long SHAPE = CODEC.replyShape();
 
-    static final UUID LIFE = new UUID(1, 1);
-    static final UUID OTHER_LIFE = new UUID(2, 2);
+    static final UUID GATEWAY_ID = new UUID(1, 1);
+    static final UUID OTHER_GATEWAY_ID = new UUID(2, 2);
 
     static final Peer SELF = new Peer("n1", new UUID(0, 1));
     static final Peer SECOND = new Peer("n2", new UUID(0, 2));
@@ -114,12 +114,12 @@ public final class Till {
         return new Entry(new EntryId(index, 1), 1_000 * index, payload);
     }
 
-    public static Payload open(UUID life, String node) {
-        return new Payload.OpenSession(life, node);
+    public static Payload open(UUID gatewayId, String node) {
+        return new Payload.OpenSession(gatewayId, node);
     }
 
-    public static Payload.Proposed proposed(long session, long serial, long lowest, Object command) {
-        return new Payload.Proposed(session, serial, lowest, CODEC.encode(command));
+    public static Payload.Proposed proposed(long session, long sequence, long lowest, Object command) {
+        return new Payload.Proposed(session, sequence, lowest, CODEC.encode(command));
     }
 
     public static Encoded encoded(Object value) {

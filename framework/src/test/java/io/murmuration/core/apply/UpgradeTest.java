@@ -95,15 +95,15 @@ class UpgradeTest {
     }
 
     private final List<Node> nodes = List.of(new Node(Till.SELF), new Node(Till.SECOND), new Node(Till.THIRD));
-    private final List<Entry> log = new ArrayList<>(List.of(entry(1, Till.open(Till.LIFE, "n1"))));
+    private final List<Entry> log = new ArrayList<>(List.of(entry(1, Till.open(Till.GATEWAY_ID, "n1"))));
 
     /** The running nodes apply this many more entries and exchange reports, of which one in ten is lost. */
     private void fold(int count, Random random) {
         int target = log.size() + count;
         while (log.size() < target) {
-            long serial = log.size();
+            long sequence = log.size();
             Step<Long> step = random.nextInt(5) == 0 ? new Deny() : new Add();
-            log.add(entry(log.size() + 1, Till.proposed(1, serial, serial, step)));
+            log.add(entry(log.size() + 1, Till.proposed(1, sequence, sequence, step)));
         }
         for (Entry next : log) {
             for (Node node : nodes) {
@@ -135,7 +135,7 @@ class UpgradeTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void aRollingUpgradeStopsAndWarnsNobodyAndBlindsNobodyForLong(long seed) {
+    void rollingUpgradeRaisesNoFalseDivergenceAndDetectionResumes(long seed) {
         Random random = new Random(seed);
         for (Node node : nodes) {
             fold(1 + random.nextInt(2 * EPOCH), random);
@@ -156,7 +156,7 @@ class UpgradeTest {
     }
 
     @Test
-    void versionsThatEncodeOtherwiseHashOtherwise() {
+    void versionsWithDifferentEncodingsHashDifferentlyWithoutAFalseDivergence() {
         Random random = new Random(1);
         Node other = nodes.get(2);
         other.version = 2;
@@ -170,7 +170,7 @@ class UpgradeTest {
     }
 
     @Test
-    void whoChangesItsVersionSaysNothingBeforeTheNextEpoch() {
+    void upgradedReplicaReportsNoHashBeforeTheNextEpoch() {
         Random random = new Random(1);
         Node upgraded = nodes.get(0);
         fold(9, random);
@@ -187,7 +187,7 @@ class UpgradeTest {
     }
 
     @Test
-    void anImageMadeUnderAnotherVersionGivesAStateAndNoHash() {
+    void snapshotOfAnotherVersionRestoresTheStateButNotTheHash() {
         Random random = new Random(1);
         Node upgraded = nodes.get(0);
         fold(10, random);
@@ -213,7 +213,7 @@ class UpgradeTest {
     }
 
     @Test
-    void thereIsNoShapeZero() {
+    void refusesTheReservedReplyShapeZero() {
         assertThatThrownBy(() -> new Blueprint<>("till", Till.SELF, Till.machine(), Till.CODEC, SETTINGS, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("is 0, which is reserved");

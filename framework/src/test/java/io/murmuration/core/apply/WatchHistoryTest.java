@@ -58,7 +58,7 @@ class WatchHistoryTest {
     }
 
     @Test
-    void remembersFromAnyIndexOnAlsoBetweenCommands() {
+    void readsFromAnyIndexIncludingThoseBetweenCommands() {
         WatchHistory history = of(10_000, 2, 3, 7);
 
         assertThat(history.oldest()).isEqualTo(1);
@@ -68,7 +68,7 @@ class WatchHistoryTest {
     }
 
     @Test
-    void givesBackWhatWasFolded() {
+    void returnsEachCommandWithItsMetadataAndOutcome() {
         WatchHistory history = new WatchHistory(Till.CODEC, new UUID(0, 0), 100_000);
         LogTime time = new LogTime(1_700_000_000_123L, 4_500);
         Till.Pay pay = new Till.Pay("at 5");
@@ -84,7 +84,7 @@ class WatchHistoryTest {
     }
 
     @Test
-    void forgetsTheOldestAtItsBoundAndKnowsFromWhereOnItIsWhole() {
+    void evictsTheOldestAtItsLimitAndReportsTheFirstRetainedIndex() {
         WatchHistory history = of(3 * SIZE, 2, 3, 7, 8);
 
         assertThat(history.oldest()).isEqualTo(3);
@@ -94,7 +94,7 @@ class WatchHistoryTest {
     }
 
     @Test
-    void keepsLessWhileItIsToldToAndNeverTooLittleForOneCommand() {
+    void shrinksOnRequestButKeepsRoomForOneCommand() {
         WatchHistory history = new WatchHistory(CODEC, new UUID(0, 0), 1 << 20);
         for (long index = 1; index <= 4; index++) {
             add(history, index, 100 << 10);
@@ -110,7 +110,7 @@ class WatchHistoryTest {
 
     /** As on a node with many groups that are busy in turn. */
     @Test
-    void whatWasGivenBackTakesNoRoom() {
+    void shrinkingReleasesCapacity() {
         WatchHistory history = new WatchHistory(CODEC, new UUID(0, 0), 16 << 20);
         for (long index = 1; index <= 100_000; index++) {
             add(history, index, 10);
@@ -148,7 +148,7 @@ class WatchHistoryTest {
     }
 
     @Test
-    void remembersNothingWhenSwitchedOffButTheNewestIndex() {
+    void tracksOnlyTheNewestIndexWhenDisabled() {
         WatchHistory history = of(0, 2, 3);
 
         assertThat(history.newest()).isEqualTo(3);
@@ -156,7 +156,7 @@ class WatchHistoryTest {
     }
 
     @Test
-    void beginsAnewBehindASnapshot() {
+    void restartsAfterASnapshot() {
         WatchHistory history = of(10_000, 2, 3);
 
         history.restart(90);
@@ -170,7 +170,7 @@ class WatchHistoryTest {
     }
 
     @Test
-    void holdsTheNewestThatFitWhateverComes() {
+    void keepsTheNewestCommandsThatFitUnderRandomInput() {
         long seed = Long.getLong("murmuration.seed", System.nanoTime());
         System.out.println("HistoryTest seed " + seed);
         Random random = new Random(seed);

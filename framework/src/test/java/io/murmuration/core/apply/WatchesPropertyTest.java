@@ -91,14 +91,14 @@ class WatchesPropertyTest {
     }
 
     private void write() {
-        long serial = 0;
-        log.add(entry(1, Till.open(Till.LIFE, "n1")));
+        long sequence = 0;
+        log.add(entry(1, Till.open(Till.GATEWAY_ID, "n1")));
         for (long index = 2; index <= ENTRIES; index++) {
             Payload payload = switch (random.nextInt(6)) {
                 case 0 -> new Payload.NoOp();
-                case 1 -> proposed(1, Math.max(1, serial), Math.max(1, serial - 9), new Till.Pay("again"));
-                case 2 -> proposed(1, ++serial, Math.max(1, serial - 9), new Till.Refuse("poor"));
-                default -> proposed(1, ++serial, Math.max(1, serial - 9), new Till.Ask());
+                case 1 -> proposed(1, Math.max(1, sequence), Math.max(1, sequence - 9), new Till.Pay("again"));
+                case 2 -> proposed(1, ++sequence, Math.max(1, sequence - 9), new Till.Refuse("poor"));
+                default -> proposed(1, ++sequence, Math.max(1, sequence - 9), new Till.Ask());
             };
             log.add(entry(index, payload));
         }
@@ -125,7 +125,7 @@ class WatchesPropertyTest {
     }
 
     @Test
-    void tellsEachReaderAPieceOfTheSequenceOfAllCommands() {
+    void eachWatcherReceivesAContiguousRangeOfTheAppliedCommands() {
         System.out.println("WatchesPropertyTest seed " + seed);
         write();
         long folds = log.stream()

@@ -25,7 +25,7 @@ class WatchesTest {
 
     private static Machine<List<String>> machine(long bytes) {
         Machine<List<String>> fresh = Till.fresh(MachineSettings.DEFAULT.withWatchBytes(bytes));
-        fresh.committed(List.of(entry(1, Till.open(Till.LIFE, "n1"))), true);
+        fresh.committed(List.of(entry(1, Till.open(Till.GATEWAY_ID, "n1"))), true);
         return fresh;
     }
 
@@ -37,8 +37,8 @@ class WatchesTest {
         return drained(machine, machine.committed(entries, true));
     }
 
-    private static Payload pay(long serial, String what) {
-        return proposed(1, serial, 1, new Till.Pay(what));
+    private static Payload pay(long sequence, String what) {
+        return proposed(1, sequence, 1, new Till.Pay(what));
     }
 
     private static Told told(List<Effect> effects) {
@@ -50,7 +50,7 @@ class WatchesTest {
     }
 
     @Test
-    void tellsEachCommandOnceInOrderWithWhatItsFoldSaid() {
+    void deliversEachCommandOnceInOrderWithItsOutcome() {
         feed(pay(1, "a"), new Payload.NoOp(), pay(1, "a"), proposed(1, 2, 1, new Till.Refuse("poor")));
         feed(proposed(1, 3, 1, new Till.Opaque()), pay(4, "b"));
 
@@ -68,7 +68,7 @@ class WatchesTest {
     }
 
     @Test
-    void whatIsToldGivesEachStateWhenItIsFoldedAgain() {
+    void foldingTheDeliveredCommandsReproducesTheState() {
         feed(proposed(1, 1, 1, new Till.Note()), pay(2, "a"), proposed(1, 3, 1, new Till.Note()));
 
         List<String> state = List.of();
@@ -82,7 +82,7 @@ class WatchesTest {
     }
 
     @Test
-    void letsWhoAsksWaitForTheNextCommandAndAnswersOnce() {
+    void watcherWaitsForTheNextCommandAndIsAnsweredOnce() {
         assertThat(machine.watches().ask(new Question.Changes(WATCHER, 5, 1))).isEmpty();
 
         assertThat(only(Effect.Watched.class, feed(new Payload.NoOp()))).isEmpty();
@@ -97,7 +97,7 @@ class WatchesTest {
     }
 
     @Test
-    void waitsForAnIndexThatWasNotReachedAndTellsNothingBeforeIt() {
+    void watcherOfAFutureIndexReceivesNoEarlierCommand() {
         machine.watches().ask(new Question.Changes(WATCHER, 1, 3));
 
         assertThat(only(Effect.Watched.class, feed(pay(1, "a")))).isEmpty();
@@ -107,7 +107,7 @@ class WatchesTest {
     }
 
     @Test
-    void aLaterQuestionReplacesAnEarlierOneAndWhoHasLeftIsToldNothing() {
+    void laterRequestReplacesAnEarlierOneAndACancelledWatcherGetsNothing() {
         machine.watches().ask(new Question.Changes(WATCHER, 1, 1));
         machine.watches().ask(new Question.Changes(WATCHER, 2, 1));
         machine.watches().ask(new Question.Changes(ANOTHER, 3, 1));
@@ -119,7 +119,7 @@ class WatchesTest {
     }
 
     @Test
-    void whoseLaterQuestionIsAnsweredAtOnceIsNotToldOfTheEarlierOne() {
+    void requestThatIsAnsweredAtOnceCancelsTheWatchersPendingOne() {
         machine.watches().ask(new Question.Changes(WATCHER, 1, 1));
 
         assertThat(machine.watches().ask(new Question.Position(WATCHER, 2))).hasSize(1);
@@ -128,7 +128,7 @@ class WatchesTest {
     }
 
     @Test
-    void tellsWhereWhatIsToComeBegins() {
+    void positionRequestReturnsTheNextIndex() {
         feed(pay(1, "a"));
 
         assertThat(told(machine.watches().ask(new Question.Position(WATCHER, 1))))
@@ -136,10 +136,10 @@ class WatchesTest {
     }
 
     @Test
-    void saysSoWhenWhatIsAskedForIsForgotten() {
+    void reportsThatARequestedIndexWasEvicted() {
         Machine<List<String>> small = machine(1_000);
-        for (int serial = 1; serial <= 10; serial++) {
-            small.committed(List.of(entry(1 + serial, pay(serial, "x"))), true);
+        for (int sequence = 1; sequence <= 10; sequence++) {
+            small.committed(List.of(entry(1 + sequence, pay(sequence, "x"))), true);
         }
 
         Told told = told(small.watches().ask(new Question.Changes(WATCHER, 1, 2)));
@@ -152,7 +152,7 @@ class WatchesTest {
     }
 
     @Test
-    void saysSoToWhoWaitsWhenASnapshotIsTakenOverInstead() {
+    void reportsAGapToAWaitingWatcherWhenASnapshotSkipsItsIndex() {
         machine.watches().ask(new Question.Changes(WATCHER, 1, 2));
         machine.watches().ask(new Question.Changes(ANOTHER, 1, 11));
 
@@ -180,7 +180,7 @@ class WatchesTest {
     }
 
     @Test
-    void whoAsksAMachineWithoutAStateWaitsForIt() {
+    void watcherWaitsUntilTheMachineHasAState() {
         Machine<List<String>> waiting =
                 Machine.withoutState(Till.blueprint(Till.SELF, MachineSettings.DEFAULT.withWatchBytes(1 << 20)));
         assertThat(waiting.watches().ask(new Question.Position(WATCHER, 1))).isEmpty();
@@ -197,7 +197,7 @@ class WatchesTest {
     }
 
     @Test
-    void tellsOnceTheStateThatReplacesTheOneAtTheSameIndex() {
+    void deliversAReseededStateAtTheSameIndexOnce() {
         Machine<List<String>> reseeded =
                 Machine.withoutState(Till.blueprint(Till.SELF, MachineSettings.DEFAULT.withWatchBytes(1 << 20)));
         reseeded.watches().ask(new Question.Newest(WATCHER, 1, 10, null));
@@ -215,7 +215,7 @@ class WatchesTest {
     }
 
     @Test
-    void tellsTheNewestStateAtOnceAndThenOnlyAnother() {
+    void deliversTheCurrentStateAtOnceAndThenOnlyAfterACommand() {
         assertThat(told(machine.watches().ask(new Question.Newest(WATCHER, 1, -1, null))))
                 .isEqualTo(new Told.State(List.of(), 1, null));
         assertThat(machine.watches().ask(new Question.Newest(WATCHER, 2, 1, null)))
@@ -226,7 +226,7 @@ class WatchesTest {
     }
 
     @Test
-    void tellsStatesAlsoWhereCommandsAreNotRemembered() {
+    void deliversStatesEvenIfTheCommandHistoryIsDisabled() {
         Machine<List<String>> off = machine(0);
         off.watches().ask(new Question.Newest(WATCHER, 2, 1, null));
 
@@ -235,11 +235,11 @@ class WatchesTest {
     }
 
     @Test
-    void endsASliceBeforeWhatSomeoneWaitsForIsForgotten() {
+    void endsASliceBeforeEvictingCommandsThatAWatcherWaitsFor() {
         Machine<List<String>> small = machine(16_000);
         List<Entry> entries = new ArrayList<>();
-        for (int serial = 1; serial <= 400; serial++) {
-            entries.add(entry(1 + serial, pay(serial, "x")));
+        for (int sequence = 1; sequence <= 400; sequence++) {
+            entries.add(entry(1 + sequence, pay(sequence, "x")));
         }
         List<Long> seen = new ArrayList<>();
         small.watches().ask(new Question.Changes(WATCHER, 1, 1));
@@ -264,24 +264,24 @@ class WatchesTest {
     }
 
     @Test
-    void foldsWholeSlicesWhenNobodyWaits() {
+    void foldsWholeSlicesWhenNoWatcherWaits() {
         Machine<List<String>> small = machine(16_000);
         List<Entry> entries = new ArrayList<>();
-        for (int serial = 1; serial <= Machine.SLICE_ENTRIES; serial++) {
-            entries.add(entry(1 + serial, pay(serial, "x")));
+        for (int sequence = 1; sequence <= Machine.SLICE_ENTRIES; sequence++) {
+            entries.add(entry(1 + sequence, pay(sequence, "x")));
         }
 
         assertThat(small.committed(entries, true)).doesNotContain(new Effect.Continue());
     }
 
     @Test
-    void tellsNobodyOfAStateThatIsNotTheGroups() {
+    void deliversNothingFromADivergedState() {
         Machine<List<String>> diverging = new Machine<>(
                 Till.blueprint(
                         Till.SELF,
                         MachineSettings.DEFAULT.withWatchBytes(1 << 20).withHashEvery(3)),
                 Till.MEMBERS);
-        diverging.committed(List.of(entry(1, Till.open(Till.LIFE, "n1"))), true);
+        diverging.committed(List.of(entry(1, Till.open(Till.GATEWAY_ID, "n1"))), true);
         diverging.reported(Till.SECOND, new OutcomeHash(3, Till.SHAPE, 77));
         diverging.reported(Till.THIRD, new OutcomeHash(3, Till.SHAPE, 77));
         diverging.watches().ask(new Question.Changes(WATCHER, 1, 1));

@@ -2,11 +2,11 @@ package io.murmuration.core.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Ruling;
 import io.murmuration.core.model.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class AdminRequestTrackerTest {
     private static final long MILLI = 1_000_000;
     private static final long TERM = 5;
-    private static final Order ADD = new Order.AddMembers(List.of("n4"));
+    private static final AdminRequest ADD = new AdminRequest.AddMembers(List.of("n4"));
     private static final Members FOUR = Members.voting(List.of(new Peer("n4", new UUID(4, 4))));
 
     private final Client client = new Client(
@@ -47,8 +47,8 @@ final class AdminRequestTrackerTest {
         return said.get(0);
     }
 
-    private static ClientRpc.Ruled ruled(ClientRpc.Control control, Ruling ruling) {
-        return new ClientRpc.Ruled(control.life(), control.id(), ruling, TERM);
+    private static ClientRpc.ControlReply controlReply(ClientRpc.Control control, AdminResponse response) {
+        return new ClientRpc.ControlReply(control.gatewayId(), control.id(), response, TERM);
     }
 
     /** A request that was submitted and then confirmed to the leader of the term. */
@@ -58,8 +58,8 @@ final class AdminRequestTrackerTest {
     }
 
     private ClientRpc.Control confirms(ClientRpc.Control control, Ticket ticket, long now) {
-        Ruling asks = new Ruling.StillWanted(ticket);
-        List<ClientRpc.Control> said = said(client.received("n2", ruled(control, asks), now), "n2");
+        AdminResponse asks = new AdminResponse.TicketIssued(ticket);
+        List<ClientRpc.Control> said = said(client.received("n2", controlReply(control, asks), now), "n2");
         assertThat(said).hasSize(1);
         return said.get(0);
     }
@@ -74,49 +74,51 @@ final class AdminRequestTrackerTest {
 
         // then
         assertThat(said(early, "n1")).isEmpty();
-        assertThat(said).extracting(ClientRpc.Control::order).containsExactly(ADD);
+        assertThat(said).extracting(ClientRpc.Control::adminRequest).containsExactly(ADD);
     }
 
     @Test
-    void isSaidAgainUnderTheSameNumberUntilItIsSettled() {
+    void requestIsResentUnderTheSameIdUntilItCompletes() {
         // given
         ClientRpc.Control first = confirmed(0);
 
         // when
-        said(client.received("n2", ruled(first, new Ruling.Underway("n4 catches up.")), MILLI), "n2");
+        said(client.received("n2", controlReply(first, new AdminResponse.InProgress("n4 catches up.")), MILLI), "n2");
         List<ClientRpc.Control> again = said(client.wake(client.wakeAt()), "n2");
-        said(client.received("n2", ruled(first, new Ruling.Settled(FOUR)), 300 * MILLI), "n2");
+        said(client.received("n2", controlReply(first, new AdminResponse.Completed(FOUR)), 300 * MILLI), "n2");
 
         // then
         assertThat(again).hasSize(1);
         assertThat(again.get(0).id()).isEqualTo(first.id());
-        assertThat(again.get(0).patienceMillis()).isLessThan(first.patienceMillis());
+        assertThat(again.get(0).timeoutMillis()).isLessThan(first.timeoutMillis());
         assertThat(done).containsExactly(new Effect.Settled(1, FOUR));
         assertThat(client.wakeAt()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void isSaidToTheNextLeader() {
+    void requestIsResentToTheNextLeader() {
         // given
         ClientRpc.Control first = confirmed(0);
 
         // when
         List<ClientRpc.Control> again =
-                said(client.received("n2", ruled(first, new Ruling.NotLeader("n3")), MILLI), "n3");
+                said(client.received("n2", controlReply(first, new AdminResponse.NotLeader("n3")), MILLI), "n3");
 
         // then
         assertThat(again).extracting(ClientRpc.Control::id).containsExactly(first.id());
     }
 
     @Test
-    void anAnswerToAnotherLifeChangesNothing() {
+    void ignoresAResponseForAnotherGatewayInstance() {
         // given
         ClientRpc.Control first = confirmed(0);
 
         // when
         said(
                 client.received(
-                        "n2", new ClientRpc.Ruled(new UUID(9, 9), first.id(), new Ruling.Settled(FOUR), TERM), 1),
+                        "n2",
+                        new ClientRpc.ControlReply(new UUID(9, 9), first.id(), new AdminResponse.Completed(FOUR), TERM),
+                        1),
                 "n2");
 
         // then
@@ -124,22 +126,24 @@ final class AdminRequestTrackerTest {
     }
 
     @Test
-    void failsWithWhatTheLeaderSaysIfDeclined() {
+    void declinedRequestFailsWithTheLeadersReason() {
         // given
         ClientRpc.Control first = confirmed(0);
 
         // when
-        said(client.received("n2", ruled(first, new Ruling.Declined("n4 does not answer.")), MILLI), "n2");
+        said(
+                client.received("n2", controlReply(first, new AdminResponse.Declined("n4 does not answer.")), MILLI),
+                "n2");
 
         // then
         assertThat(done).containsExactly(new Effect.Fail(1, Failure.DECLINED, "n4 does not answer."));
     }
 
     @Test
-    void isUnknownAtTheDeadlineOnceItWasSaid() {
+    void sentRequestFailsAsUnknownAtItsDeadline() {
         // given
         ClientRpc.Control first = confirmed(0);
-        said(client.received("n2", ruled(first, new Ruling.Underway("n4 catches up.")), MILLI), "n2");
+        said(client.received("n2", controlReply(first, new AdminResponse.InProgress("n4 catches up.")), MILLI), "n2");
 
         // when
         client.wake(10_000 * MILLI).forEach(done::add);
@@ -152,7 +156,7 @@ final class AdminRequestTrackerTest {
     }
 
     @Test
-    void turnsToAnotherNodeIfNobodyAnswers() {
+    void triesAnotherNodeIfTheFirstDoesNotAnswer() {
         // given
         client.up(true, 0);
         said(client.order(new Request(1, 0, 10_000 * MILLI), ADD, 0), "n1");
@@ -172,7 +176,7 @@ final class AdminRequestTrackerTest {
                 .get(0);
 
         // when
-        said(client.received("n1", ruled(first, new Ruling.NotLeader(null)), MILLI), "n1");
+        said(client.received("n1", controlReply(first, new AdminResponse.NotLeader(null)), MILLI), "n1");
 
         // then
         assertThat(client.wakeAt()).isEqualTo(MILLI + 50 * MILLI);
@@ -180,7 +184,7 @@ final class AdminRequestTrackerTest {
 
     /** A delayed copy starts nothing: a client that is still waiting repeats its request at once. */
     @Test
-    void confirmsAtOnceThatItIsStillWanted() {
+    void resendsTheRequestAtOnceWithTheIssuedTicket() {
         // given
         ClientRpc.Control first = ordered(0);
 
@@ -194,14 +198,14 @@ final class AdminRequestTrackerTest {
     }
 
     @Test
-    void whatNobodyWaitsForIsNotConfirmed() {
+    void ignoresATicketForACompletedRequest() {
         // given
         ClientRpc.Control first = confirmed(0);
-        said(client.received("n2", ruled(first, new Ruling.Settled(FOUR)), MILLI), "n2");
+        said(client.received("n2", controlReply(first, new AdminResponse.Completed(FOUR)), MILLI), "n2");
 
         // when
-        Ruling asks = new Ruling.StillWanted(new Ticket(6, 1));
-        List<ClientRpc.Control> said = said(client.received("n2", ruled(first, asks), 2 * MILLI), "n2");
+        AdminResponse asks = new AdminResponse.TicketIssued(new Ticket(6, 1));
+        List<ClientRpc.Control> said = said(client.received("n2", controlReply(first, asks), 2 * MILLI), "n2");
 
         // then
         assertThat(said).isEmpty();
@@ -209,15 +213,18 @@ final class AdminRequestTrackerTest {
 
     /** A former leader may be partitioned, and does not know what a later leader is doing with this request. */
     @Test
-    void whoLedEarlierNeitherGetsTheOrderNorEndsIt() {
+    void ignoresTicketsAndResultsFromAFormerLeader() {
         // given
         ClientRpc.Control first = confirmed(0);
 
         // when
-        Ruling asks = new Ruling.StillWanted(new Ticket(TERM - 1, 9));
-        List<ClientRpc.Control> said = said(client.received("n2", ruled(first, asks), MILLI), "n2");
-        Ruling declined = new Ruling.Declined("n4 does not answer.");
-        said(client.received("n2", new ClientRpc.Ruled(first.life(), first.id(), declined, TERM - 1), 2 * MILLI), "n2");
+        AdminResponse asks = new AdminResponse.TicketIssued(new Ticket(TERM - 1, 9));
+        List<ClientRpc.Control> said = said(client.received("n2", controlReply(first, asks), MILLI), "n2");
+        AdminResponse declined = new AdminResponse.Declined("n4 does not answer.");
+        said(
+                client.received(
+                        "n2", new ClientRpc.ControlReply(first.gatewayId(), first.id(), declined, TERM - 1), 2 * MILLI),
+                "n2");
 
         // then
         assertThat(said).isEmpty();

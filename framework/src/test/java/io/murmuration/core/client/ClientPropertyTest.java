@@ -26,7 +26,7 @@ class ClientPropertyTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
-    void staysHonestAndEndsEveryRequestInTime(int block) {
+    void reportsOnlyTrueOutcomesAndEndsEveryRequestByItsDeadline(int block) {
         Tally tally = new Tally();
         for (int i = 0; i < SEEDS_PER_BLOCK; i++) {
             long seed = block * 1_000_000L + i;
@@ -66,7 +66,7 @@ class ClientPropertyTest {
 
     /** One seed: a minute of faults, then a healed network. */
     private static final class Run implements Effect.Port {
-        private record Identity(UUID life, long session, long serial) {}
+        private record Identity(UUID gatewayId, long session, long sequence) {}
 
         private record Asked(long deadline, long appliedBefore, boolean read, boolean mustSucceed) {}
 
@@ -234,20 +234,20 @@ class ClientPropertyTest {
                 long bytes = 0;
                 long former = 0;
                 for (ClientRpc.Proposal each : propose.proposals()) {
-                    Identity identity = new Identity(propose.life(), propose.session(), each.serial());
+                    Identity identity = new Identity(propose.gatewayId(), propose.session(), each.sequence());
                     long number = Long.parseLong(each.command().manifest());
                     Identity before = identities.put(number, identity);
                     if (before != null && !before.equals(identity)) {
                         // The group cannot recognize a retry in a new session as a duplicate.
-                        assertThat(identity.life()).isNotEqualTo(before.life());
+                        assertThat(identity.gatewayId()).isNotEqualTo(before.gatewayId());
                         assertThat(effects).as("retried in a new session").doesNotContainKey(number);
                         tally.retriedInNewSession++;
                     }
                     assertThat(commandOf.putIfAbsent(identity, number)).isIn(null, number);
                     assertThat(open).as("sent after its end").containsKey(number);
-                    assertThat(each.serial()).isGreaterThan(former);
-                    assertThat(each.serial() - propose.lowest()).isBetween(0L, 1_024L);
-                    former = each.serial();
+                    assertThat(each.sequence()).isGreaterThan(former);
+                    assertThat(each.sequence() - propose.lowest()).isBetween(0L, 1_024L);
+                    former = each.sequence();
                     bytes += each.command().size();
                 }
                 assertThat(bytes).isBetween(1L, 128L << 10);

@@ -3,7 +3,7 @@ package io.murmuration.core.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.client.PendingCommand.Batch;
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -22,12 +22,12 @@ class CommandBacklogTest {
     private final TreeMap<Long, PendingCommand> unsent = new TreeMap<>();
     private final TreeMap<Request, PendingCommand> deadlines = new TreeMap<>(Request.BY_DEADLINE);
     private long lastNumber;
-    private long nextSerial = 1;
+    private long nextSequence = 1;
     private long nextBatch = 1;
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void holdsWhatTreesHold(int seed) {
+    void matchesATreeMapModel(int seed) {
         Random random = new Random(seed);
 
         for (int now = 0; now < 20_000; now++) {
@@ -35,7 +35,7 @@ class CommandBacklogTest {
 
             assertThat(backlog.size()).as("seed %d, step %d", seed, now).isEqualTo(all.size());
             assertThat(backlog.isEmpty()).isEqualTo(all.isEmpty());
-            assertThat(backlog.lowestOr(nextSerial)).isEqualTo(all.isEmpty() ? nextSerial : all.firstKey());
+            assertThat(backlog.lowestOr(nextSequence)).isEqualTo(all.isEmpty() ? nextSequence : all.firstKey());
             assertThat(backlog.oldest())
                     .isSameAs(all.isEmpty() ? null : all.firstEntry().getValue());
             assertThat(backlog.bytes())
@@ -47,8 +47,8 @@ class CommandBacklogTest {
                             deadlines.isEmpty() ? null : deadlines.firstEntry().getValue());
             assertThat(backlog.anySent()).isEqualTo(all.values().stream().anyMatch(command -> command.session != 0));
             assertThat(unsent()).as("seed %d, step %d", seed, now).isEqualTo(List.copyOf(unsent.values()));
-            long serial = Math.max(0, nextSerial - random.nextInt(3_300));
-            assertThat(backlog.bySerial(serial)).isSameAs(all.get(serial));
+            long sequence = Math.max(0, nextSequence - random.nextInt(3_300));
+            assertThat(backlog.bySequence(sequence)).isSameAs(all.get(sequence));
             assertThat(inFlight.retryAt() == Deadline.NEVER).isEqualTo(all.size() == unsent.size());
         }
     }
@@ -57,13 +57,13 @@ class CommandBacklogTest {
         int dice = random.nextInt(100);
         if (dice < 60) {
             for (int i = random.nextInt(8);
-                    i > 0 && nextSerial - backlog.lowestOr(nextSerial) <= 3 * CommandTracker.WINDOW;
+                    i > 0 && nextSequence - backlog.lowestOr(nextSequence) <= 3 * CommandTracker.WINDOW;
                     i--) {
                 long timeout = random.nextInt(10) == 0 ? random.nextInt(2_000) : 1_000;
                 add(new PendingCommand(
                         new Request(++lastNumber, now, now + timeout),
                         Driver.commandOf(random.nextInt(100)),
-                        nextSerial++));
+                        nextSequence++));
             }
         } else if (dice < 75) {
             List<PendingCommand> some =
@@ -72,7 +72,7 @@ class CommandBacklogTest {
                 inFlight.sent(new Batch(nextBatch++, now, RETRY_AFTER), some);
                 for (PendingCommand command : some) {
                     command.session = 1;
-                    unsent.remove(command.serial);
+                    unsent.remove(command.sequence);
                 }
             }
         } else if (dice < 80) {
@@ -99,28 +99,28 @@ class CommandBacklogTest {
             all.clear();
             unsent.clear();
             deadlines.clear();
-            nextSerial = 1;
+            nextSequence = 1;
         }
         inFlight.overdue(now).forEach(this::sendAgain);
     }
 
     private void sendAgain(PendingCommand command) {
         backlog.sendAgain(command);
-        unsent.put(command.serial, command);
+        unsent.put(command.sequence, command);
     }
 
     private void add(PendingCommand command) {
         backlog.add(command);
-        all.put(command.serial, command);
-        unsent.put(command.serial, command);
+        all.put(command.sequence, command);
+        unsent.put(command.sequence, command);
         deadlines.put(command.request, command);
     }
 
     private void remove(PendingCommand command) {
         inFlight.release(command);
         backlog.remove(command);
-        all.remove(command.serial);
-        unsent.remove(command.serial);
+        all.remove(command.sequence);
+        unsent.remove(command.sequence);
         deadlines.remove(command.request);
     }
 

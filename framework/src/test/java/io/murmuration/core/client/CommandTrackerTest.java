@@ -2,7 +2,7 @@ package io.murmuration.core.client;
 
 import static io.murmuration.core.client.Driver.commandOf;
 import static io.murmuration.core.client.Driver.millis;
-import static io.murmuration.core.client.Driver.serials;
+import static io.murmuration.core.client.Driver.sequences;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -32,7 +32,7 @@ class CommandTrackerTest {
     }
 
     @Test
-    void saysNoLeaderIfTheGroupStaysUnknown() {
+    void failsWithNoLeaderIfTheGroupStaysUnknown() {
         Driver driver = new Driver();
         driver.did(driver.client.down("Waiting for n2 and n3 to be started.", driver.now));
         driver.ask(Duration.ofSeconds(1));
@@ -55,12 +55,12 @@ class CommandTrackerTest {
         assertThat(driver.take()).containsExactly(new Effect.FlushSoon());
         driver.did(driver.client.flush(driver.now));
         Open open = driver.sent(Open.class);
-        driver.answer("n2", new ClientRpc.Opened(open.life(), 40));
+        driver.answer("n2", new ClientRpc.Opened(open.gatewayId(), 40));
         Propose propose = driver.sent(Propose.class);
-        assertThat(serials(propose)).containsExactly(1L, 2L);
+        assertThat(sequences(propose)).containsExactly(1L, 2L);
         assertThat(propose.session()).isEqualTo(40);
         assertThat(propose.lowest()).isEqualTo(1);
-        assertThat(propose.life()).isEqualTo(open.life());
+        assertThat(propose.gatewayId()).isEqualTo(open.gatewayId());
     }
 
     @Test
@@ -73,7 +73,7 @@ class CommandTrackerTest {
         driver.pass(Driver.T.multipliedBy(2));
 
         Open second = driver.sent(Open.class);
-        assertThat(second.life()).isEqualTo(first.life());
+        assertThat(second.gatewayId()).isEqualTo(first.gatewayId());
         assertThat(second.batch()).isGreaterThan(first.batch());
     }
 
@@ -88,12 +88,12 @@ class CommandTrackerTest {
         driver.did(driver.client.flush(driver.now));
 
         assertThat(driver.allSent(Propose.class))
-                .extracting(Driver::serials)
+                .extracting(Driver::sequences)
                 .containsExactly(List.of(2L, 3L), List.of(4L), List.of(5L));
     }
 
     @Test
-    void keepsAtMostOneMiBOnTheWayToTheLeader() {
+    void keepsAtMostOneMiBInFlight() {
         Driver driver = Driver.inSession();
         for (int i = 0; i < 20; i++) {
             driver.askWithoutFlush(commandOf(100_000), LONG);
@@ -104,11 +104,11 @@ class CommandTrackerTest {
         List<Propose> first = driver.allSent(Propose.class);
         assertThat(first).hasSize(10);
         driver.outcome("n2", first.get(0), 2);
-        assertThat(serials(driver.sent(Propose.class))).containsExactly(12L);
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(12L);
     }
 
     @Test
-    void holdsBackWhatWouldRunTooFarAheadOfTheLowestUnanswered() {
+    void holdsBackCommandsBeyondTheWindowOfTheLowestUnanswered() {
         Driver driver = Driver.inSession();
         for (int i = 0; i < 3 * CommandTracker.WINDOW; i++) {
             driver.askWithoutFlush(Driver.COMMAND, LONG);
@@ -116,17 +116,17 @@ class CommandTrackerTest {
         driver.did(driver.client.flush(driver.now));
 
         List<Propose> sent = driver.allSent(Propose.class);
-        assertThat(sent.stream().flatMap(propose -> serials(propose).stream()))
+        assertThat(sent.stream().flatMap(propose -> sequences(propose).stream()))
                 .hasSize(CommandTracker.WINDOW + 1)
-                .allSatisfy(serial -> assertThat(serial - 2).isBetween(0L, 1_024L));
+                .allSatisfy(sequence -> assertThat(sequence - 2).isBetween(0L, 1_024L));
         driver.outcome("n2", sent.get(0), 2);
         driver.outcome("n2", sent.get(0), 3);
-        assertThat(driver.allSent(Propose.class).stream().flatMap(propose -> serials(propose).stream()))
+        assertThat(driver.allSent(Propose.class).stream().flatMap(propose -> sequences(propose).stream()))
                 .containsExactly(1_027L, 1_028L);
     }
 
     @Test
-    void saysOverloadedWhereTooManyWaitBehindAnUnansweredOne() {
+    void failsAsOverloadedWhenTooManyCommandsQueueAfterAnUnansweredOne() {
         Driver driver = Driver.inSession();
         for (int i = 0; i <= CommandTracker.AHEAD_MAX; i++) {
             driver.askWithoutFlush(Driver.COMMAND, LONG);
@@ -146,7 +146,7 @@ class CommandTrackerTest {
     }
 
     @Test
-    void saysOverloadedWhereTooManyBytesWait() {
+    void failsAsOverloadedWhenTooManyBytesAreQueued() {
         Driver driver = new Driver(1_000);
         driver.joined();
         driver.ask(commandOf(900), LONG);
@@ -163,7 +163,7 @@ class CommandTrackerTest {
     }
 
     @Test
-    void tellsTheLowestUnansweredSerial() {
+    void sendsTheLowestUnansweredSequenceNumber() {
         Driver driver = Driver.inSession();
         driver.ask(LONG);
         driver.ask(LONG);
@@ -179,7 +179,7 @@ class CommandTrackerTest {
     }
 
     @Test
-    void proposesAllThatIsUnansweredToANewLeaderUnderTheSameSerials() {
+    void resendsUnansweredCommandsToANewLeaderWithTheSameSequenceNumbers() {
         Driver driver = Driver.inSession();
         driver.ask(LONG);
         driver.ask(LONG);
@@ -192,27 +192,27 @@ class CommandTrackerTest {
 
         assertThat(driver.take()).singleElement().isInstanceOfSatisfying(Effect.Send.class, send -> {
             assertThat(send.node()).isEqualTo("n3");
-            assertThat(serials((Propose) send.rpc())).containsExactly(2L, 4L);
+            assertThat(sequences((Propose) send.rpc())).containsExactly(2L, 4L);
             assertThat(((Propose) send.rpc()).session()).isEqualTo(40);
             assertThat(((Propose) send.rpc()).batch()).isGreaterThan(old.get(2).batch());
         });
     }
 
     @Test
-    void proposesAnewToTheSameLeaderOfALaterTermAndIgnoresNewsOfAnEarlierOne() {
+    void resendsToTheSameLeaderInALaterTermAndIgnoresAnEarlierTerm() {
         Driver driver = Driver.inSession();
         driver.ask(LONG);
         driver.take();
 
         driver.leaderIs(3, "n2");
-        assertThat(serials(driver.sent(Propose.class))).containsExactly(2L);
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(2L);
 
         driver.leaderIs(2, "n3");
         assertThat(driver.targets()).isEmpty();
     }
 
     @Test
-    void retriesAfterThreeSixAndTwelveHalvesOfATimeout() {
+    void retryIntervalDoublesUpToSixElectionTimeouts() {
         Duration half = Driver.T.dividedBy(2);
         Driver driver = Driver.inSession();
         driver.ask(LONG);
@@ -223,7 +223,7 @@ class CommandTrackerTest {
         for (int i = 0; i < 100; i++) {
             driver.pass(half);
             driver.allSent(Propose.class).forEach(again -> {
-                assertThat(serials(again)).containsExactly(2L);
+                assertThat(sequences(again)).containsExactly(2L);
                 at.add((driver.now - start) / half.toNanos());
             });
         }
@@ -233,7 +233,7 @@ class CommandTrackerTest {
 
     /** Otherwise a slow disk would have to write each command three times. */
     @Test
-    void waitsForASlowLeaderTwiceAsLongAsItTookBefore() {
+    void retryTimeoutAdaptsToTwiceTheLatencyOfASlowLeader() {
         Driver driver = Driver.inSession();
         for (int i = 2; i < 4; i++) {
             driver.ask(LONG);
@@ -253,7 +253,7 @@ class CommandTrackerTest {
     }
 
     @Test
-    void waitsForItsTurnWhileWhatLeftBeforeIsAnswered() {
+    void doesNotRetryWhileEarlierCommandsAreStillBeingAnswered() {
         Driver driver = Driver.inSession();
         List<Propose> sent = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -269,22 +269,22 @@ class CommandTrackerTest {
 
         driver.outcome("n2", sent.get(2), 4);
         driver.pass(Driver.T);
-        assertThat(serials(driver.sent(Propose.class)))
+        assertThat(sequences(driver.sent(Propose.class)))
                 .as("overtaken, and so lost")
                 .containsExactly(3L);
     }
 
     @Test
-    void ignoresAnswersToAnotherLifeOrSession() {
+    void ignoresAnswersForAnotherGatewayInstanceOrSession() {
         Driver driver = Driver.inSession();
         driver.ask(LONG);
         Propose mine = driver.sent(Propose.class);
 
-        driver.outcome("n2", new Propose(Driver.strangeLife(), 1, 40, 1, List.of()), 2);
-        driver.outcome("n2", new Propose(mine.life(), 1, 41, 1, List.of()), 2);
+        driver.outcome("n2", new Propose(Driver.otherGatewayId(), 1, 40, 1, List.of()), 2);
+        driver.outcome("n2", new Propose(mine.gatewayId(), 1, 41, 1, List.of()), 2);
         driver.refuse(
                 "n2",
-                new Propose(Driver.strangeLife(), mine.batch(), 40, 1, mine.proposals()),
+                new Propose(Driver.otherGatewayId(), mine.batch(), 40, 1, mine.proposals()),
                 Refusal.NOT_LEADER,
                 "n3",
                 true);
@@ -305,7 +305,7 @@ class CommandTrackerTest {
     }
 
     @Test
-    void passesOnWhatTheFoldSaidAndSaysUnknownIfItIsForgotten() {
+    void passesOnTheFoldsOutcomeAndFailsAsUnknownIfItWasEvicted() {
         Driver driver = Driver.inSession();
         long declined = driver.ask(LONG);
         long lost = driver.ask(LONG);
@@ -326,7 +326,7 @@ class CommandTrackerTest {
     }
 
     @Test
-    void afterTheSessionIsLostOnlyWhatNeverLeftGoesOnUnderANewLife() {
+    void lostSessionFailsSentCommandsAsUnknownAndMovesUnsentOnesToANewSession() {
         Driver driver = Driver.inSession();
         long left = driver.ask(LONG);
         driver.take();
@@ -350,19 +350,19 @@ class CommandTrackerTest {
                 .map(effect -> (Open) ((Effect.Send) effect).rpc())
                 .findFirst()
                 .orElseThrow();
-        assertThat(open.life()).isNotEqualTo(old.life());
-        driver.answer("n3", new ClientRpc.Opened(old.life(), 40));
+        assertThat(open.gatewayId()).isNotEqualTo(old.gatewayId());
+        driver.answer("n3", new ClientRpc.Opened(old.gatewayId(), 40));
         assertThat(driver.take()).isEmpty();
-        driver.answer("n3", new ClientRpc.Opened(open.life(), 77));
+        driver.answer("n3", new ClientRpc.Opened(open.gatewayId(), 77));
         Propose next = driver.sent(Propose.class);
         assertThat(next.session()).isEqualTo(77);
-        assertThat(serials(next)).containsExactly(1L);
+        assertThat(sequences(next)).containsExactly(1L);
         driver.outcome("n3", next, 1);
         assertThat(driver.take()).containsExactly(new Effect.Answer(waiting, 101, new Reply.Replied(Driver.COMMAND)));
     }
 
     @Test
-    void aGroupOfAnotherIdKnowsNoSessionOfTheFormerOne() {
+    void newGroupIdFailsSentCommandsAsUnknownAndOpensANewSession() {
         Driver driver = Driver.inSession();
         driver.ask(LONG);
         Propose old = driver.sent(Propose.class);
@@ -372,11 +372,11 @@ class CommandTrackerTest {
 
         assertThat(driver.failed().failure()).isEqualTo(Failure.UNKNOWN);
         driver.ask(LONG);
-        assertThat(driver.sent(Open.class).life()).isNotEqualTo(old.life());
+        assertThat(driver.sent(Open.class).gatewayId()).isNotEqualTo(old.gatewayId());
     }
 
     @Test
-    void backsOffFromAnOverloadedLeaderAndSaysSoAtTheDeadline() {
+    void backsOffFromAnOverloadedLeaderAndFailsAsOverloadedAtTheDeadline() {
         Driver driver = Driver.inSession();
         driver.ask(Duration.ofSeconds(3));
         driver.refuse("n2", driver.sent(Propose.class), Refusal.OVERLOADED, "n2", true);
@@ -414,7 +414,7 @@ class CommandTrackerTest {
     }
 
     @Test
-    void failsWhatIsOpenHonestlyWhenClosed() {
+    void closingFailsSentCommandsAsUnknownAndUnsentOnesAsClosed() {
         Driver driver = Driver.inSession();
         long left = driver.ask(LONG);
         long waiting = driver.askWithoutFlush(Driver.COMMAND, LONG);

@@ -28,10 +28,10 @@ class ContactLookupTest {
         return new Peer(node, new UUID(0, 1));
     }
 
-    private static FoundingRpc.Knows knows(UUID group, String... voters) {
+    private static FoundingRpc.GroupExists knows(UUID group, String... voters) {
         Members members =
                 Members.voting(Stream.of(voters).map(ContactLookupTest::peer).toList());
-        return new FoundingRpc.Knows(group, members, members);
+        return new FoundingRpc.GroupExists(group, members, members);
     }
 
     private List<String> tick(String... contacts) {
@@ -45,7 +45,7 @@ class ContactLookupTest {
     }
 
     @Test
-    void asksOnlyItsContactsAndThenNobodyUntilTheyChange() {
+    void queriesOnlyItsContactsAndNotAgainUntilTheyChange() {
         find();
 
         assertThat(tick("n1", "n2")).isEmpty();

@@ -3,7 +3,7 @@ package io.murmuration.core.client;
 import static io.murmuration.core.client.Driver.T;
 import static io.murmuration.core.client.Driver.commandOf;
 import static io.murmuration.core.client.Driver.millis;
-import static io.murmuration.core.client.Driver.serials;
+import static io.murmuration.core.client.Driver.sequences;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.ClientRpc.Propose;
@@ -51,14 +51,14 @@ class CrowdTest {
     }
 
     @Test
-    void whatIsAskedMeanwhileLeavesTogetherWithTheAnswer() {
+    void queuedCommandsAreSentAsOneBatchWhenTheReplyArrives() {
         driver.ask(LONG);
         driver.ask(LONG);
         assertThat(driver.targets()).isEmpty();
 
         driver.outcome("n2", first, 2);
 
-        assertThat(serials(driver.sent(Propose.class))).containsExactly(3L, 4L);
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(3L, 4L);
     }
 
     @Test
@@ -72,7 +72,7 @@ class CrowdTest {
         crowd.admits = true;
         driver.did(driver.client.flush(driver.now));
 
-        assertThat(serials(driver.sent(Propose.class))).containsExactly(3L, 4L);
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(3L, 4L);
     }
 
     @Test
@@ -93,7 +93,7 @@ class CrowdTest {
 
         driver.pass(T.multipliedBy(2));
 
-        assertThat(serials(driver.sent(Propose.class))).containsExactly(2L);
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(2L);
     }
 
     @Test
@@ -110,16 +110,16 @@ class CrowdTest {
     }
 
     @Test
-    void nothingWaitsAmongFew() {
+    void commandsAreSentAtOnceWhileFewGroupsAreBusy() {
         crowd.dense = false;
 
         driver.ask(LONG);
 
-        assertThat(serials(driver.sent(Propose.class))).containsExactly(3L);
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(3L);
     }
 
     @Test
-    void manyCommandsDoNotWait() {
+    void batchIsSentOnceItReachesTheCommandLimit() {
         for (int i = 0; i <= SendWindow.GATHERED_MAX; i++) {
             driver.ask(LONG);
         }
@@ -133,29 +133,29 @@ class CrowdTest {
             driver.ask(commandOf(50 << 10), LONG);
         }
 
-        assertThat(serials(driver.sent(Propose.class))).containsExactly(3L, 4L);
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(3L, 4L);
     }
 
     @Test
-    void whatWaitsLeavesWithTheRetryOfALostMessage() {
+    void queuedCommandsAreSentWithTheRetryOfALostMessage() {
         driver.ask(LONG);
 
         driver.pass(T.multipliedBy(2));
 
-        assertThat(serials(driver.sent(Propose.class))).containsExactly(2L, 3L);
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(2L, 3L);
     }
 
     @Test
-    void whatWaitsGoesToANewLeaderAtOnce() {
+    void queuedCommandsAreSentToANewLeaderAtOnce() {
         driver.ask(LONG);
 
         driver.leaderIs(2, "n3");
 
-        assertThat(serials(driver.sent(Propose.class))).containsExactly(2L, 3L);
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(2L, 3L);
     }
 
     @Test
-    void whoGivesUpMeanwhileIsToldWhatItWaitedFor() {
+    void queuedCommandThatTimesOutNamesTheUnansweredEarlierCommands() {
         driver.ask(millis(100));
 
         driver.pass(millis(100));
@@ -166,7 +166,7 @@ class CrowdTest {
     }
 
     @Test
-    void countsOnceAndOnlyWhileSomethingIsUnderWay() {
+    void groupCountsAsBusyOnceAndOnlyWhileCommandsAreInFlight() {
         crowd.dense = false;
         driver.ask(LONG);
         Propose second = driver.sent(Propose.class);

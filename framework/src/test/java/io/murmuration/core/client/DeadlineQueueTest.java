@@ -3,7 +3,7 @@ package io.murmuration.core.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.client.DeadlineQueue.Alarm;
-import io.murmuration.core.model.Deadline;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +21,7 @@ class DeadlineQueueTest {
     /** The parameter is the percentage of callers whose timeout differs from the rest. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 30, 100})
-    void ringsInTheOrderOfATree(int strange) {
+    void ordersDeadlinesLikeATreeMapModel(int strange) {
         long seed = 7L + strange;
         Random random = new Random(seed);
         DeadlineQueue<Time> deadlines = new DeadlineQueue<>();

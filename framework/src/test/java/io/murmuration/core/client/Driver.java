@@ -48,7 +48,7 @@ final class Driver {
         driver.joined();
         driver.ask(Duration.ofHours(1));
         ClientRpc.Open open = driver.sent(ClientRpc.Open.class);
-        driver.answer("n2", new ClientRpc.Opened(open.life(), 40));
+        driver.answer("n2", new ClientRpc.Opened(open.gatewayId(), 40));
         driver.outcome("n2", driver.sent(ClientRpc.Propose.class), 1);
         driver.take();
         return driver;
@@ -110,29 +110,29 @@ final class Driver {
         did(client.received(from, answer, now));
     }
 
-    void outcome(String from, ClientRpc.Propose propose, long... serials) {
+    void outcome(String from, ClientRpc.Propose propose, long... sequences) {
         List<Outcome> outcomes = new ArrayList<>();
-        for (long serial : serials) {
-            outcomes.add(new Outcome(serial, 100 + serial, new Reply.Replied(COMMAND)));
+        for (long sequence : sequences) {
+            outcomes.add(new Outcome(sequence, 100 + sequence, new Reply.Replied(COMMAND)));
         }
-        answer(from, new ClientRpc.Outcomes(propose.life(), propose.session(), outcomes));
+        answer(from, new ClientRpc.Outcomes(propose.gatewayId(), propose.session(), outcomes));
     }
 
-    void outcome(String from, ClientRpc.Propose propose, long serial, Reply reply) {
+    void outcome(String from, ClientRpc.Propose propose, long sequence, Reply reply) {
         answer(
                 from,
                 new ClientRpc.Outcomes(
-                        propose.life(), propose.session(), List.of(new Outcome(serial, 100 + serial, reply))));
+                        propose.gatewayId(), propose.session(), List.of(new Outcome(sequence, 100 + sequence, reply))));
     }
 
     void refuse(String from, ClientRpc.Propose propose, Refusal why, @Nullable String hint, boolean surely) {
-        List<Long> serials =
-                propose.proposals().stream().map(ClientRpc.Proposal::serial).toList();
-        answer(from, new ClientRpc.Refused(propose.life(), propose.batch(), serials, why, hint, surely));
+        List<Long> sequences =
+                propose.proposals().stream().map(ClientRpc.Proposal::sequence).toList();
+        answer(from, new ClientRpc.Refused(propose.gatewayId(), propose.batch(), sequences, why, hint, surely));
     }
 
     void refuse(String from, ClientRpc.ReadIndex read, @Nullable String hint) {
-        answer(from, new ClientRpc.ReadRefused(read.life(), read.id(), Refusal.NOT_LEADER, hint));
+        answer(from, new ClientRpc.ReadRefused(read.gatewayId(), read.id(), Refusal.NOT_LEADER, hint));
     }
 
     void leaderIs(long term, @Nullable String leader) {
@@ -189,8 +189,8 @@ final class Driver {
         return failed.get(0);
     }
 
-    static List<Long> serials(ClientRpc.Propose propose) {
-        return propose.proposals().stream().map(ClientRpc.Proposal::serial).toList();
+    static List<Long> sequences(ClientRpc.Propose propose) {
+        return propose.proposals().stream().map(ClientRpc.Proposal::sequence).toList();
     }
 
     static Encoded commandOf(int bytes) {
@@ -205,7 +205,7 @@ final class Driver {
         return TimeUnit.NANOSECONDS.toMillis(nanos);
     }
 
-    static UUID strangeLife() {
+    static UUID otherGatewayId() {
         return new UUID(0, 99);
     }
 }

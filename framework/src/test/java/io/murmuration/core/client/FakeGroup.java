@@ -33,16 +33,16 @@ final class FakeGroup {
     private record Appended(
             String leader,
             ClientRpc message,
-            long serial,
+            long sequence,
             @Nullable Encoded command) {}
 
     private static final class Session {
-        final UUID life;
+        final UUID gatewayId;
         long lowest;
         final TreeMap<Long, Outcome> remembered = new TreeMap<>();
 
-        Session(UUID life) {
-            this.life = life;
+        Session(UUID gatewayId) {
+            this.gatewayId = gatewayId;
         }
     }
 
@@ -126,7 +126,7 @@ final class FakeGroup {
         List<Appended> survivors = List.copyOf(uncommitted.subList(0, kept));
         // The old leader steps down and can only report an unknown outcome. It may learn later what was replaced.
         for (Appended each : uncommitted) {
-            refuse(each.leader(), each.message(), serials(each), Refusal.NOT_LEADER, hint(), false);
+            refuse(each.leader(), each.message(), sequences(each), Refusal.NOT_LEADER, hint(), false);
         }
         uncommitted.clear();
         formerLeader = leader;
@@ -137,7 +137,7 @@ final class FakeGroup {
             if (chance(0.5)) {
                 after(
                         commitAfter + millis(500),
-                        () -> refuse(each.leader(), each.message(), serials(each), Refusal.NOT_LEADER, hint(), true));
+                        () -> refuse(each.leader(), each.message(), sequences(each), Refusal.NOT_LEADER, hint(), true));
             }
         }
     }
@@ -164,7 +164,7 @@ final class FakeGroup {
         if (request instanceof ClientRpc.ReadIndex read) {
             readIndex(node, read);
         } else if (!node.equals(leader)) {
-            refuse(node, request, serials(request), Refusal.NOT_LEADER, hint(), true);
+            refuse(node, request, sequences(request), Refusal.NOT_LEADER, hint(), true);
         } else if (request instanceof ClientRpc.Open) {
             append(new Appended(node, request, 0, null));
         } else if (request instanceof ClientRpc.Propose propose) {
@@ -172,10 +172,10 @@ final class FakeGroup {
                     ? propose.proposals().size()
                     : random.nextInt(propose.proposals().size());
             for (Proposal each : propose.proposals().subList(0, room)) {
-                append(new Appended(node, propose, each.serial(), each.command()));
+                append(new Appended(node, propose, each.sequence(), each.command()));
             }
             List<Long> noRoom =
-                    serials(propose).subList(room, propose.proposals().size());
+                    sequences(propose).subList(room, propose.proposals().size());
             if (!noRoom.isEmpty()) {
                 refuse(
                         node,
@@ -210,9 +210,9 @@ final class FakeGroup {
         boolean leads = node.equals(leader);
         after(millis(kind ? 5 : 400), () -> {
             if (leads && term == itsTerm) {
-                answer(node, new ClientRpc.ReadReady(read.life(), read.id(), index));
+                answer(node, new ClientRpc.ReadReady(read.gatewayId(), read.id(), index));
             } else {
-                answer(node, new ClientRpc.ReadRefused(read.life(), read.id(), Refusal.NOT_LEADER, hint()));
+                answer(node, new ClientRpc.ReadRefused(read.gatewayId(), read.id(), Refusal.NOT_LEADER, hint()));
             }
         });
     }
@@ -224,35 +224,35 @@ final class FakeGroup {
         if (entry.message() instanceof ClientRpc.Open open) {
             long number = applied;
             for (Map.Entry<Long, Session> session : sessions.entrySet()) {
-                if (session.getValue().life.equals(open.life())) {
+                if (session.getValue().gatewayId.equals(open.gatewayId())) {
                     number = session.getKey();
                 }
             }
-            sessions.putIfAbsent(number, new Session(open.life()));
-            answerAsLeader(new ClientRpc.Opened(open.life(), number));
+            sessions.putIfAbsent(number, new Session(open.gatewayId()));
+            answerAsLeader(new ClientRpc.Opened(open.gatewayId(), number));
         } else if (entry.message() instanceof ClientRpc.Propose propose) {
             Outcome outcome = apply(propose, entry);
-            answerAsLeader(new ClientRpc.Outcomes(propose.life(), propose.session(), List.of(outcome)));
+            answerAsLeader(new ClientRpc.Outcomes(propose.gatewayId(), propose.session(), List.of(outcome)));
         }
     }
 
     private Outcome apply(ClientRpc.Propose propose, Appended entry) {
         Session session = sessions.get(propose.session());
         if (session == null) {
-            return new Outcome(entry.serial(), applied, new Reply.SessionUnknown());
+            return new Outcome(entry.sequence(), applied, new Reply.SessionUnknown());
         }
         session.lowest = Math.max(session.lowest, propose.lowest());
         session.remembered.headMap(session.lowest).clear();
         if (session.remembered.size() > 1_025) {
             throw new AssertionError("The client let " + session.remembered.size() + " replies be remembered.");
         }
-        if (entry.serial() < session.lowest) {
-            return new Outcome(entry.serial(), applied, new Reply.Forgotten());
+        if (entry.sequence() < session.lowest) {
+            return new Outcome(entry.sequence(), applied, new Reply.Forgotten());
         }
-        return session.remembered.computeIfAbsent(entry.serial(), serial -> {
+        return session.remembered.computeIfAbsent(entry.sequence(), sequence -> {
             Encoded command = Objects.requireNonNull(entry.command());
             tookEffect.accept(Long.parseLong(command.manifest()));
-            return new Outcome(serial, applied, new Reply.Replied(command));
+            return new Outcome(sequence, applied, new Reply.Replied(command));
         });
     }
 
@@ -265,9 +265,9 @@ final class FakeGroup {
     }
 
     private void refuse(
-            String node, ClientRpc request, List<Long> serials, Refusal why, @Nullable String hint, boolean surely) {
+            String node, ClientRpc request, List<Long> sequences, Refusal why, @Nullable String hint, boolean surely) {
         long batch = request instanceof ClientRpc.Open open ? open.batch() : ((ClientRpc.Propose) request).batch();
-        answer(node, new ClientRpc.Refused(request.life(), batch, serials, why, hint, surely));
+        answer(node, new ClientRpc.Refused(request.gatewayId(), batch, sequences, why, hint, surely));
     }
 
     private void answer(String node, ClientRpc answer) {
@@ -289,13 +289,13 @@ final class FakeGroup {
         };
     }
 
-    private static List<Long> serials(Appended entry) {
-        return entry.serial() == 0 ? List.of() : List.of(entry.serial());
+    private static List<Long> sequences(Appended entry) {
+        return entry.sequence() == 0 ? List.of() : List.of(entry.sequence());
     }
 
-    private static List<Long> serials(ClientRpc request) {
+    private static List<Long> sequences(ClientRpc request) {
         return request instanceof ClientRpc.Propose propose
-                ? propose.proposals().stream().map(Proposal::serial).toList()
+                ? propose.proposals().stream().map(Proposal::sequence).toList()
                 : List.of();
     }
 }

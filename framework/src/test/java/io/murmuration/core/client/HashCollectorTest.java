@@ -60,7 +60,7 @@ class HashCollectorTest {
     }
 
     @Test
-    void aimsAheadUnderLoadAndBackWhenTheLoadStops() {
+    void targetsAFutureIndexUnderLoadAndTheAppliedIndexWhenIdle() {
         allAt(100);
         report("a", Stage.PASSED, 110);
         assertThat(wanted("b").index()).isEqualTo(130);

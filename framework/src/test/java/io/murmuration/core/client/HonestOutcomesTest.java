@@ -13,16 +13,16 @@ import org.junit.jupiter.api.Test;
  * At its deadline, a command is reported as not applied only if no copy was sent or every copy was definitely rejected.
  */
 class HonestOutcomesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final Driver driver = Driver.inSession();
 
     @Test
-    void saysNoLeaderOfACommandThatNeverLeft() {
+    void unsentCommandFailsWithNoLeader() {
         driver.leaderIs(2, null);
-        driver.ask(PATIENCE);
+        driver.ask(TIMEOUT);
 
-        driver.pass(PATIENCE);
+        driver.pass(TIMEOUT);
 
         Effect.Fail fail = driver.failed();
         assertThat(fail.failure()).isEqualTo(Failure.NO_LEADER);
@@ -34,11 +34,11 @@ class HonestOutcomesTest {
     }
 
     @Test
-    void saysUnknownOfACommandWhoseOnlyCopyWasNotAnswered() {
-        driver.ask(PATIENCE);
+    void unansweredCommandFailsAsUnknown() {
+        driver.ask(TIMEOUT);
         driver.take();
 
-        driver.pass(PATIENCE);
+        driver.pass(TIMEOUT);
 
         Effect.Fail fail = driver.failed();
         assertThat(fail.failure()).isEqualTo(Failure.UNKNOWN);
@@ -49,43 +49,43 @@ class HonestOutcomesTest {
     }
 
     @Test
-    void saysNoLeaderIfTheOnlyCopyWasSurelyRefused() {
-        driver.ask(PATIENCE);
+    void failsWithNoLeaderIfTheOnlyAttemptWasDefinitelyRefused() {
+        driver.ask(TIMEOUT);
         driver.refuse("n2", driver.sent(Propose.class), Refusal.NOT_LEADER, null, true);
         driver.leaderIs(2, null);
 
-        driver.pass(PATIENCE);
+        driver.pass(TIMEOUT);
 
         assertThat(driver.failed().failure()).isEqualTo(Failure.NO_LEADER);
     }
 
     @Test
-    void saysUnknownIfALeaderSteppedDownWithTheCommandInItsLog() {
-        driver.ask(PATIENCE);
+    void failsAsUnknownIfALeaderSteppedDownWithTheCommandInItsLog() {
+        driver.ask(TIMEOUT);
         driver.refuse("n2", driver.sent(Propose.class), Refusal.NOT_LEADER, null, false);
         driver.leaderIs(2, null);
 
-        driver.pass(PATIENCE);
+        driver.pass(TIMEOUT);
 
         assertThat(driver.failed().failure()).isEqualTo(Failure.UNKNOWN);
     }
 
     @Test
-    void saysNoLeaderIfTheStepDownIsFollowedByTheNewsThatAnotherEntryIsCommitted() {
-        driver.ask(PATIENCE);
+    void failsWithNoLeaderIfTheDeposedLeaderLaterReportsTheEntryLost() {
+        driver.ask(TIMEOUT);
         Propose propose = driver.sent(Propose.class);
         driver.refuse("n2", propose, Refusal.NOT_LEADER, null, false);
         driver.leaderIs(2, null);
         driver.refuse("n2", propose, Refusal.NOT_LEADER, null, true);
 
-        driver.pass(PATIENCE);
+        driver.pass(TIMEOUT);
 
         assertThat(driver.failed().failure()).isEqualTo(Failure.NO_LEADER);
     }
 
     @Test
-    void saysUnknownIfOneOfTwoCopiesWasNotRefused() {
-        driver.ask(PATIENCE);
+    void failsAsUnknownIfOneOfTwoAttemptsWasNotRefused() {
+        driver.ask(TIMEOUT);
         Propose first = driver.sent(Propose.class);
         driver.leaderIs(2, "n3");
         Propose second = driver.sent(Propose.class);
@@ -93,14 +93,14 @@ class HonestOutcomesTest {
         driver.refuse("n3", second, Refusal.NOT_LEADER, null, true);
         driver.leaderIs(3, null);
 
-        driver.pass(PATIENCE);
+        driver.pass(TIMEOUT);
 
         assertThat(driver.failed().failure()).isEqualTo(Failure.UNKNOWN);
     }
 
     @Test
-    void saysNoLeaderIfBothCopiesWereSurelyRefused() {
-        driver.ask(PATIENCE);
+    void failsWithNoLeaderIfBothAttemptsWereDefinitelyRefused() {
+        driver.ask(TIMEOUT);
         Propose first = driver.sent(Propose.class);
         driver.leaderIs(2, "n3");
         Propose second = driver.sent(Propose.class);
@@ -108,14 +108,14 @@ class HonestOutcomesTest {
         driver.refuse("n2", first, Refusal.NOT_LEADER, null, true);
         driver.leaderIs(3, null);
 
-        driver.pass(PATIENCE);
+        driver.pass(TIMEOUT);
 
         assertThat(driver.failed().failure()).isEqualTo(Failure.NO_LEADER);
     }
 
     @Test
-    void saysAtOnceThatTheLeaderDoesNotKnowTheTypeOfTheCommand() {
-        driver.ask(PATIENCE);
+    void failsAsUnsupportedAtOnceIfTheLeaderDoesNotKnowTheCommandType() {
+        driver.ask(TIMEOUT);
 
         driver.refuse("n2", driver.sent(Propose.class), Refusal.UNKNOWN_TYPE, "n2", true);
 
@@ -125,8 +125,8 @@ class HonestOutcomesTest {
     }
 
     @Test
-    void saysUnknownIfOnlyTheSecondLeaderDoesNotKnowTheTypeOfTheCommand() {
-        driver.ask(PATIENCE);
+    void failsAsUnknownIfOnlyTheSecondLeaderDoesNotKnowTheCommandType() {
+        driver.ask(TIMEOUT);
         driver.sent(Propose.class);
         driver.leaderIs(2, "n3");
 
@@ -136,26 +136,26 @@ class HonestOutcomesTest {
     }
 
     @Test
-    void saysUnknownIfAnOverloadedLeaderRefusedOnlyTheSecondCopy() {
-        driver.ask(PATIENCE);
+    void failsAsUnknownIfAnOverloadedLeaderRefusedOnlyTheSecondAttempt() {
+        driver.ask(TIMEOUT);
         driver.sent(Propose.class);
         driver.leaderIs(2, "n3");
         driver.refuse("n3", driver.sent(Propose.class), Refusal.OVERLOADED, null, true);
         driver.leaderIs(3, null);
 
-        driver.pass(PATIENCE);
+        driver.pass(TIMEOUT);
 
         assertThat(driver.failed().failure()).isEqualTo(Failure.UNKNOWN);
     }
 
     @Test
-    void aRefusalClosesOnlyTheSerialsThatItNames() {
-        driver.askWithoutFlush(Driver.COMMAND, PATIENCE);
-        driver.askWithoutFlush(Driver.COMMAND, PATIENCE.plusSeconds(1));
+    void refusalAppliesOnlyToTheSequenceNumbersThatItLists() {
+        driver.askWithoutFlush(Driver.COMMAND, TIMEOUT);
+        driver.askWithoutFlush(Driver.COMMAND, TIMEOUT.plusSeconds(1));
         driver.did(driver.client.flush(driver.now));
         Propose both = driver.sent(Propose.class);
         Propose second = new Propose(
-                both.life(),
+                both.gatewayId(),
                 both.batch(),
                 both.session(),
                 both.lowest(),
@@ -163,14 +163,14 @@ class HonestOutcomesTest {
         driver.refuse("n2", second, Refusal.NOT_LEADER, null, true);
         driver.leaderIs(2, null);
 
-        driver.pass(PATIENCE);
+        driver.pass(TIMEOUT);
         assertThat(driver.failed().failure()).isEqualTo(Failure.UNKNOWN);
         driver.pass(Duration.ofSeconds(1));
         assertThat(driver.failed().failure()).isEqualTo(Failure.NO_LEADER);
     }
 
     @Test
-    void whoSentMoreCopiesThanCanBeNamedSaysUnknown() {
+    void failsAsUnknownAfterMoreAttemptsThanItCanTrack() {
         driver.ask(Duration.ofHours(1));
         List<Propose> copies = new ArrayList<>(driver.allSent(Propose.class));
         for (int term = 2; term <= 40; term++) {

@@ -17,7 +17,7 @@ class LeaderSearchTest {
     private static final Duration LONG = Duration.ofHours(1);
 
     @Test
-    void asksAGuessWhoLeadsButGivesItNoCommand() {
+    void probesAGuessedLeaderButSendsItNoCommand() {
         Driver driver = Driver.inSession();
         driver.leaderIs(2, null);
 
@@ -34,19 +34,19 @@ class LeaderSearchTest {
     }
 
     @Test
-    void givesCommandsToAGuessThatHasConfirmedThatItLeads() {
+    void opensASessionOnceAGuessedLeaderConfirmsItsLeadership() {
         Driver driver = new Driver();
         driver.did(driver.client.up(false, driver.now));
         driver.ask(LONG);
         ReadIndex probe = driver.sent(ReadIndex.class);
 
-        driver.answer("n1", new ClientRpc.ReadReady(probe.life(), probe.id(), 5));
+        driver.answer("n1", new ClientRpc.ReadReady(probe.gatewayId(), probe.id(), 5));
 
         driver.sent(Open.class);
     }
 
     @Test
-    void followsAHintAtOnceWithTheSameSerials() {
+    void followsALeaderHintAtOnceWithTheSameSequenceNumbers() {
         Driver driver = Driver.inSession();
         driver.ask(LONG);
 
@@ -55,7 +55,7 @@ class LeaderSearchTest {
         List<Effect> effects = driver.take();
         assertThat(effects).singleElement().isInstanceOfSatisfying(Effect.Send.class, send -> {
             assertThat(send.node()).isEqualTo("n3");
-            assertThat(Driver.serials((Propose) send.rpc())).containsExactly(2L);
+            assertThat(Driver.sequences((Propose) send.rpc())).containsExactly(2L);
         });
     }
 
@@ -67,7 +67,7 @@ class LeaderSearchTest {
         Open open = driver.sent(Open.class);
 
         driver.answer(
-                "n2", new ClientRpc.Refused(open.life(), open.batch(), List.of(), Refusal.NOT_LEADER, "n3", true));
+                "n2", new ClientRpc.Refused(open.gatewayId(), open.batch(), List.of(), Refusal.NOT_LEADER, "n3", true));
 
         assertThat(driver.targets()).containsExactly("n3");
     }
@@ -107,7 +107,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void newsOfALeaderEndsThePause() {
+    void learningOfALeaderEndsTheBackoff() {
         Driver driver = Driver.inSession();
         driver.ask(LONG);
         driver.refuse("n2", driver.sent(Propose.class), Refusal.NOT_LEADER, null, true);
@@ -119,7 +119,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aRefusalByTheFormerLeaderSaysNothingOfTheNewOne() {
+    void ignoresTheLeaderHintOfAFormerLeader() {
         Driver driver = Driver.inSession();
         driver.ask(LONG);
         Propose former = driver.sent(Propose.class);
@@ -132,7 +132,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void staysWithASilentNodeOnlyIfTheOwnElectionSaysThatItLeads() {
+    void staysWithASilentLeaderOnlyWhileTheLocalReplicaFollowsIt() {
         Driver driver = Driver.inSession();
         driver.ask(LONG);
         driver.take();
@@ -146,7 +146,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void doesNotReturnToASilentLeaderForTheHintOfWhoHasNotMissedItYet() {
+    void followsAHintToASilentLeaderOnlyAfterAskingAllOtherMembers() {
         Driver driver = Driver.inSession();
         driver.did(driver.client.down("It failed.", driver.now));
         driver.ask(LONG);
@@ -178,7 +178,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void believesAnyTermOfAReplicaThatWasStartedAnew() {
+    void acceptsALowerTermAfterTheLocalReplicaRestarts() {
         Driver driver = Driver.inSession();
         driver.leaderIs(9, "n2");
         driver.did(driver.client.up(false, driver.now));
@@ -191,7 +191,7 @@ class LeaderSearchTest {
     }
 
     @Test
-    void aGuessThatIsNoMemberAnyMoreGivesWayAndALeaderDoesNot() {
+    void membershipChangeDropsAGuessedLeaderButKeepsAKnownOne() {
         ClientSettings settings = new ClientSettings("bank", "n1", List.of("n1", "n2", "n3"), Driver.T, 1);
         LeaderSearch guessing = new LeaderSearch(settings);
         LeaderSearch sure = new LeaderSearch(settings);
@@ -209,12 +209,12 @@ class LeaderSearchTest {
 
     /** The group has moved on, so the next pass starts where this pass's hints ended, however long the chain is. */
     @Test
-    void asksAlsoThoseToWhomHintsHaveLed() {
+    void laterSearchesIncludeNodesLearnedFromHints() {
         Driver driver = Driver.inSession();
         driver.leaderIs(2, null);
         driver.ask(LONG);
         ReadIndex probe = driver.sent(ReadIndex.class);
-        driver.answer("n1", new ClientRpc.ReadRefused(probe.life(), probe.id(), Refusal.NOT_LEADER, "n9"));
+        driver.answer("n1", new ClientRpc.ReadRefused(probe.gatewayId(), probe.id(), Refusal.NOT_LEADER, "n9"));
         driver.take();
         driver.leaderIs(3, null);
 

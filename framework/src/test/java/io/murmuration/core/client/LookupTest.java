@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.FoundingRpc.Empty;
-import io.murmuration.core.model.FoundingRpc.Knows;
+import io.murmuration.core.model.FoundingRpc.GroupExists;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import java.time.Duration;
@@ -25,7 +25,7 @@ class LookupTest {
     private long now = 1_000;
 
     private static FoundingRpc knows(UUID group, String... members) {
-        return new Knows(
+        return new GroupExists(
                 group,
                 Members.voting(Arrays.stream(members)
                         .map(name -> new Peer(name, new UUID(9, name.hashCode())))
@@ -52,7 +52,7 @@ class LookupTest {
     }
 
     @Test
-    void takesTheGroupAndItsMembersFromWhoeverKnowsThem() {
+    void learnsTheGroupAndItsMembersFromAnyNodeThatKnowsThem() {
         lookup.tick(CONTACTS, now);
 
         Lookup.Known known = lookup.heard("n2", knows(BANK, "n1", "n2", "n5"), now);
@@ -62,7 +62,7 @@ class LookupTest {
     }
 
     @Test
-    void followsMembersThatMovedOn() {
+    void refreshPicksUpChangedMembers() {
         lookup.heard("n2", knows(BANK, "n1", "n2", "n3"), now);
         assertThat(lookup.tick(CONTACTS, now)).as("fresh").isEmpty();
 
@@ -75,7 +75,7 @@ class LookupTest {
     }
 
     @Test
-    void asksOneAfterTheOtherUntilOneAnswersWhenWhatItKnowsIsOld() {
+    void staleLookupQueriesOneNodeAtATimeInTurn() {
         lookup.heard("n4", knows(BANK, "n4", "n5"), now);
         pass(20);
 
@@ -87,14 +87,14 @@ class LookupTest {
     }
 
     @Test
-    void saysNothingNewOfTheSameMembers() {
+    void reportsNoChangeForTheSameMembers() {
         lookup.heard("n2", knows(BANK, "n1", "n2", "n3"), now);
 
         assertThat(lookup.heard("n3", knows(BANK, "n1", "n2", "n3"), now)).isNull();
     }
 
     @Test
-    void anotherGroupOfTheNameIsNotTakenWhileTheFormerIsKnown() {
+    void ignoresAnotherGroupOfTheSameNameWhileTheKnownOneAnswers() {
         lookup.heard("n1", knows(BANK, "n1"), now);
         for (int i = 0; i < 20; i++) {
             pass(20);
@@ -104,7 +104,7 @@ class LookupTest {
     }
 
     @Test
-    void anotherGroupOfTheNameIsTakenWhenNobodyHasKnownTheFormerForLong() {
+    void switchesToAnotherGroupOfTheSameNameOnceTheKnownOneIsLongSilent() {
         lookup.heard("n1", knows(BANK, "n1"), now);
         pass(2 * Lookup.FORGET - 1);
         assertThat(lookup.heard("n2", knows(OTHER, "n2"), now)).isNull();
@@ -115,15 +115,16 @@ class LookupTest {
     }
 
     @Test
-    void whoIsEmptyOrFoundsTellsNoGroup() {
+    void learnsNoGroupFromEmptyOrBootstrappingNodes() {
         assertThat(lookup.heard("n1", new Empty(new UUID(5, 6)), now)).isNull();
-        assertThat(lookup.heard("n1", new FoundingRpc.AreYouEmpty(), now)).isNull();
-        assertThat(lookup.heard("n1", new FoundingRpc.Found(BANK, Members.voting(List.of(new Peer("n1", BANK)))), now))
+        assertThat(lookup.heard("n1", new FoundingRpc.BootstrapProbe(), now)).isNull();
+        assertThat(lookup.heard(
+                        "n1", new FoundingRpc.CreateGroup(BANK, Members.voting(List.of(new Peer("n1", BANK)))), now))
                 .isNull();
     }
 
     @Test
-    void saysWhoDidNotAnswerAndWhoHasNoGroupYet() {
+    void reportsWhichNodesAreSilentAndWhichAreNotBootstrapped() {
         lookup.tick(CONTACTS, now);
         lookup.heard("n1", new Empty(new UUID(5, 6)), now);
 
@@ -134,7 +135,7 @@ class LookupTest {
     }
 
     @Test
-    void saysThatItKnowsNobodyToAsk() {
+    void reportsThatItKnowsNoOtherNode() {
         lookup.tick(List.of("web"), now);
 
         assertThat(lookup.obstacle()).contains("knows of no other node", "murmuration.members");

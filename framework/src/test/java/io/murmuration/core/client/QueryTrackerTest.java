@@ -105,13 +105,13 @@ class QueryTrackerTest {
     private void answer(Effect.SendQuery to, String text) {
         Query query = to.rpc();
         effects.addAll(client.received(
-                to.node(), new ClientRpc.Answer(query.life(), query.id(), 17, new Reply.Declined(text)), now));
+                to.node(), new ClientRpc.Answer(query.gatewayId(), query.id(), 17, new Reply.Declined(text)), now));
     }
 
     private void refuse(Effect.SendQuery to, Refusal refusal) {
         Query query = to.rpc();
-        effects.addAll(
-                client.received(to.node(), new QueryRefused(query.life(), query.id(), refusal, "It is down."), now));
+        effects.addAll(client.received(
+                to.node(), new QueryRefused(query.gatewayId(), query.id(), refusal, "It is down."), now));
     }
 
     private List<Effect> answers() {
@@ -143,7 +143,7 @@ class QueryTrackerTest {
     }
 
     @Test
-    void saysWhyTheGroupIsNotKnownWhenTheDeadlineComes() {
+    void timeoutErrorExplainsWhyTheGroupIsUnknown() {
         effects.addAll(client.down("No node knows it.", now));
         ask(Duration.ofSeconds(1));
 
@@ -154,14 +154,14 @@ class QueryTrackerTest {
     }
 
     @Test
-    void tellsTheNodeHowLongTheAskerStillWaits() {
+    void queryCarriesTheCallersRemainingTimeout() {
         joined();
         ask(Duration.ofMillis(1_500));
-        assertThat(one().rpc().patienceMillis()).isEqualTo(1_500);
+        assertThat(one().rpc().timeoutMillis()).isEqualTo(1_500);
 
         pass(T.multipliedBy(2));
 
-        assertThat(one().rpc().patienceMillis()).isEqualTo(500);
+        assertThat(one().rpc().timeoutMillis()).isEqualTo(500);
     }
 
     @Test
@@ -196,7 +196,7 @@ class QueryTrackerTest {
     }
 
     @Test
-    void takesTheFirstAnswerWhoeverGivesItAndNoSecondOne() {
+    void acceptsTheFirstAnswerFromAnyAttemptAndIgnoresLaterOnes() {
         joined();
         ask(LONG);
         Effect.SendQuery first = one();
@@ -210,7 +210,7 @@ class QueryTrackerTest {
     }
 
     @Test
-    void passesOverASilentNodeForAWhileThenTriesItWithOneQuery() {
+    void skipsASilentNodeForAWhileAndThenTriesItWithOneQuery() {
         joined();
         ask(LONG);
         String silent = one().node();
@@ -234,7 +234,7 @@ class QueryTrackerTest {
     }
 
     @Test
-    void aNodeThatAnswersIsInTurnAgain() {
+    void skippedNodeRejoinsTheRotationWhenItAnswers() {
         joined();
         ask(LONG);
         Effect.SendQuery slow = one();
@@ -275,7 +275,7 @@ class QueryTrackerTest {
     }
 
     @Test
-    void ignoresARefusalOfAFormerTry() {
+    void ignoresARefusalOfAnEarlierAttempt() {
         joined();
         ask(LONG);
         Effect.SendQuery first = one();
@@ -302,7 +302,7 @@ class QueryTrackerTest {
     }
 
     @Test
-    void failsByTheDeadlineAndSaysWhoWasAskedAndWhy() {
+    void timeoutErrorNamesTheNodesTriedAndTheLastRefusal() {
         joined();
         ask(Duration.ofSeconds(2));
         refuse(one(), Refusal.CLOSED);
@@ -314,7 +314,7 @@ class QueryTrackerTest {
     }
 
     @Test
-    void saysOverloadedIfThatWasTheLastRefusal() {
+    void failsAsOverloadedIfThatWasTheLastRefusal() {
         joined();
         ask(Duration.ofMillis(90));
         for (int i = 0; i < 3; i++) {
@@ -328,15 +328,15 @@ class QueryTrackerTest {
     }
 
     @Test
-    void ignoresAnswersToAnotherLife() {
+    void ignoresAnswersForAnotherGatewayInstance() {
         joined();
         ask(LONG);
         Query query = one().rpc();
 
         effects.addAll(client.received(
-                "n2", new ClientRpc.Answer(Driver.strangeLife(), query.id(), 17, new Reply.Declined("x")), now));
+                "n2", new ClientRpc.Answer(Driver.otherGatewayId(), query.id(), 17, new Reply.Declined("x")), now));
         effects.addAll(client.received(
-                "n2", new QueryRefused(Driver.strangeLife(), query.id(), Refusal.CLOSED, "It is down."), now));
+                "n2", new QueryRefused(Driver.otherGatewayId(), query.id(), Refusal.CLOSED, "It is down."), now));
 
         assertThat(effects).isEmpty();
     }
@@ -357,7 +357,7 @@ class QueryTrackerTest {
     }
 
     @Test
-    void boundsTheirBytesAndHasRoomAgainWhenOneIsAnswered() {
+    void boundsPendingQueryBytesAndFreesThemOnAnAnswer() {
         Client small = client(2L * QUERY.size());
         small.members(THREE, now);
         small.known(false, now);
@@ -366,7 +366,7 @@ class QueryTrackerTest {
 
         List<Effect> third = small.query(new Request(3, now, now + LONG.toNanos()), QUERY, now);
         Query asked = ((Effect.SendQuery) first.get(0)).rpc();
-        small.received("n2", new ClientRpc.Answer(asked.life(), asked.id(), 1, new Reply.Declined("x")), now);
+        small.received("n2", new ClientRpc.Answer(asked.gatewayId(), asked.id(), 1, new Reply.Declined("x")), now);
         List<Effect> fourth = small.query(new Request(4, now, now + LONG.toNanos()), QUERY, now);
 
         assertThat(third).singleElement().isInstanceOf(Effect.Fail.class);
@@ -389,7 +389,7 @@ class QueryTrackerTest {
     }
 
     @Test
-    void asksThoseWhoAreMembersNow() {
+    void queriesOnlyTheCurrentMembers() {
         joined();
 
         effects.addAll(client.members(List.of("n4"), now));
@@ -416,7 +416,7 @@ class QueryTrackerTest {
 
     /** Nodes randomly reply, refuse or stay silent. Messages are delayed, lost and duplicated. */
     @RepeatedTest(50)
-    void eachQueryEndsOnceByItsDeadlineAndIsAnsweredIfAnyNodeIsWell(RepetitionInfo repetition) {
+    void eachQueryIsAnsweredExactlyOnceIfAnyNodeIsHealthy(RepetitionInfo repetition) {
         long seed = repetition.getCurrentRepetition() * 7_919L;
         Random random = new Random(seed);
         System.out.println("QueriesTest seed " + seed);

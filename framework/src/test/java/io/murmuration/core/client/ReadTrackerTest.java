@@ -48,14 +48,14 @@ class ReadTrackerTest {
     }
 
     @Test
-    void whatComesWhileOneIsUnansweredSharesTheNextOne() {
+    void readsQueuedDuringAReadIndexShareTheNextOne() {
         driver.read(LONG);
         ReadIndex first = driver.sent(ReadIndex.class);
         long second = driver.read(LONG);
         long third = driver.read(LONG);
         assertThat(driver.targets()).isEmpty();
 
-        driver.answer("n2", new ReadReady(first.life(), first.id(), 17));
+        driver.answer("n2", new ReadReady(first.gatewayId(), first.id(), 17));
 
         ReadIndex next = driver.sent(ReadIndex.class);
         ready(next, 18);
@@ -66,7 +66,7 @@ class ReadTrackerTest {
     }
 
     @Test
-    void oneThatIsOverdueHoldsUpTheNextOneNoMore() {
+    void overdueReadIndexNoLongerBlocksTheNextOne() {
         driver.read(LONG);
         driver.sent(ReadIndex.class);
         driver.read(LONG);
@@ -79,7 +79,7 @@ class ReadTrackerTest {
     }
 
     @Test
-    void whatComesWhileTwoAreUnansweredSharesTheNextOne() {
+    void readsQueuedWhileTwoReadIndexesAreInFlightShareTheNextOne() {
         driver.read(LONG);
         ReadIndex first = driver.sent(ReadIndex.class);
         driver.read(LONG);
@@ -101,12 +101,12 @@ class ReadTrackerTest {
     }
 
     @Test
-    void ignoresAnswersToAnotherLifeOrToWhatWasNeverAsked() {
+    void ignoresAnswersForAnotherGatewayInstanceOrAnUnknownId() {
         driver.read(LONG);
         ReadIndex sent = driver.sent(ReadIndex.class);
 
-        driver.answer("n2", new ReadReady(Driver.strangeLife(), sent.id(), 17));
-        driver.answer("n2", new ReadReady(sent.life(), sent.id() + 5, 17));
+        driver.answer("n2", new ReadReady(Driver.otherGatewayId(), sent.id(), 17));
+        driver.answer("n2", new ReadReady(sent.gatewayId(), sent.id() + 5, 17));
 
         assertThat(driver.take()).isEmpty();
     }
@@ -144,7 +144,7 @@ class ReadTrackerTest {
     }
 
     @Test
-    void handsWhatTheFormerMachineDidNotAnswerToTheNextOne() {
+    void resubmitsUnansweredReadsToTheRestartedMachine() {
         long confirmed = driver.read(LONG);
         ready(driver.sent(ReadIndex.class), 17);
         driver.read(LONG);
@@ -193,7 +193,7 @@ class ReadTrackerTest {
     }
 
     @Test
-    void saysNoLeaderAtTheDeadlineAndWhetherTheMachineLagged() {
+    void timeoutErrorDistinguishesALaggingMachineFromASilentLeader() {
         driver.read(Duration.ofSeconds(1));
         ReadIndex sent = driver.sent(ReadIndex.class);
         ready(sent, 1_700);
@@ -211,7 +211,7 @@ class ReadTrackerTest {
 
     /** As when the Machine waits for another member's state, or folds something that hangs. */
     @Test
-    void aLocalReadThatTheMachineDoesNotComeToSaysNothingOfALeader() {
+    void localReadThatTimesOutFailsAsClosedAndNotAsNoLeader() {
         long local = driver.readLocal();
         driver.take();
 
@@ -224,7 +224,7 @@ class ReadTrackerTest {
     }
 
     @Test
-    void anIndexOfAFormerGroupOfTheNameSaysNothing() {
+    void readIndexOfAnEarlierGroupOfTheSameNameIsDiscarded() {
         driver.read(LONG);
         ready(driver.sent(ReadIndex.class), 17);
         driver.take();
@@ -235,7 +235,7 @@ class ReadTrackerTest {
     }
 
     @Test
-    void saysOverloadedAtTheBound() {
+    void failsAsOverloadedAtTheReadLimit() {
         List<Effect> effects = new ArrayList<>();
         for (int i = 1; i <= ReadTracker.READS_MAX + 1; i++) {
             effects.addAll(driver.client.read(new Request(i, driver.now, driver.now + LONG.toNanos()), driver.now));
@@ -249,7 +249,7 @@ class ReadTrackerTest {
     }
 
     @Test
-    void whatTheMachineStillHoldsCountsAlsoBehindItsDeadline() {
+    void timedOutReadsCountTowardsTheLimitUntilTheMachineReleasesThem() {
         long late = driver.now + 2_000;
         for (int i = 1; i <= ReadTracker.READS_MAX; i++) {
             assertThat(driver.client.readLocal(new Request(i, driver.now, driver.now + 1_000), driver.now))
@@ -270,6 +270,6 @@ class ReadTrackerTest {
     }
 
     private void ready(ReadIndex asked, long index) {
-        driver.answer("n2", new ReadReady(asked.life(), asked.id(), index));
+        driver.answer("n2", new ReadReady(asked.gatewayId(), asked.id(), index));
     }
 }

@@ -1,7 +1,7 @@
 package io.murmuration.core.client;
 
 import static io.murmuration.core.client.Driver.commandOf;
-import static io.murmuration.core.client.Driver.serials;
+import static io.murmuration.core.client.Driver.sequences;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.ClientRpc;
@@ -27,7 +27,7 @@ class RenewalTest {
 
         driver.ask(LONG);
 
-        assertThat(serials(driver.sent(Propose.class))).containsExactly(2L);
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(2L);
     }
 
     @Test
@@ -37,11 +37,11 @@ class RenewalTest {
         driver.ask(LONG);
 
         Open open = driver.sent(Open.class);
-        driver.answer("n2", new ClientRpc.Opened(open.life(), 40));
+        driver.answer("n2", new ClientRpc.Opened(open.gatewayId(), 40));
         Propose propose = driver.sent(Propose.class);
         assertThat(propose.session()).isEqualTo(40);
-        assertThat(propose.life()).isEqualTo(open.life());
-        assertThat(serials(propose)).containsExactly(2L);
+        assertThat(propose.gatewayId()).isEqualTo(open.gatewayId());
+        assertThat(sequences(propose)).containsExactly(2L);
     }
 
     @Test
@@ -50,7 +50,7 @@ class RenewalTest {
         long number = driver.ask(LONG);
         Open open = driver.sent(Open.class);
 
-        driver.answer("n2", new ClientRpc.Opened(open.life(), 95));
+        driver.answer("n2", new ClientRpc.Opened(open.gatewayId(), 95));
 
         Propose propose = driver.sent(Propose.class);
         assertThat(propose.session()).isEqualTo(95);
@@ -68,7 +68,7 @@ class RenewalTest {
         driver.pass(Driver.T.multipliedBy(2));
 
         Open second = driver.sent(Open.class);
-        assertThat(second.life()).isEqualTo(first.life());
+        assertThat(second.gatewayId()).isEqualTo(first.gatewayId());
         assertThat(second.batch()).isGreaterThan(first.batch());
     }
 
@@ -84,7 +84,7 @@ class RenewalTest {
                 .filteredOn(Effect.Send.class::isInstance)
                 .isNotEmpty()
                 .allSatisfy(send -> assertThat(((Effect.Send) send).rpc()).isNotInstanceOf(Open.class));
-        driver.answer("n2", new ClientRpc.Opened(first.life(), 95));
+        driver.answer("n2", new ClientRpc.Opened(first.gatewayId(), 95));
         driver.leaderIs(2, "n3");
         assertThat(driver.allSent(Propose.class))
                 .isNotEmpty()
@@ -98,24 +98,24 @@ class RenewalTest {
         driver.ask(LONG);
         Open renewal = driver.sent(Open.class);
 
-        driver.answer("n2", new ClientRpc.Opened(renewal.life(), 39));
+        driver.answer("n2", new ClientRpc.Opened(renewal.gatewayId(), 39));
 
         Open open = driver.sent(Open.class);
-        assertThat(open.life()).isNotEqualTo(renewal.life());
-        driver.answer("n2", new ClientRpc.Opened(renewal.life(), 95));
-        driver.answer("n2", new ClientRpc.Opened(open.life(), 41));
+        assertThat(open.gatewayId()).isNotEqualTo(renewal.gatewayId());
+        driver.answer("n2", new ClientRpc.Opened(renewal.gatewayId(), 95));
+        driver.answer("n2", new ClientRpc.Opened(open.gatewayId(), 41));
         assertThat(driver.sent(Propose.class).session()).isEqualTo(41);
     }
 
     @Test
-    void takesNoLateAnswerForAnotherSession() {
+    void lateOpenReplyDoesNotSwitchTheSession() {
         driver.pass(PAUSE);
         driver.ask(LONG);
         Open open = driver.sent(Open.class);
 
-        driver.answer("n2", new ClientRpc.Opened(open.life(), 95));
-        driver.answer("n2", new ClientRpc.Opened(open.life(), 96));
-        driver.answer("n2", new ClientRpc.Opened(open.life(), 39));
+        driver.answer("n2", new ClientRpc.Opened(open.gatewayId(), 95));
+        driver.answer("n2", new ClientRpc.Opened(open.gatewayId(), 96));
+        driver.answer("n2", new ClientRpc.Opened(open.gatewayId(), 39));
         driver.ask(LONG);
 
         assertThat(driver.allSent(Propose.class))
@@ -131,7 +131,7 @@ class RenewalTest {
         driver.outcome("n2", refused, 2, new Reply.SessionUnknown());
 
         Propose retry = reopen("n2", 95);
-        assertThat(retry.life()).isNotEqualTo(refused.life());
+        assertThat(retry.gatewayId()).isNotEqualTo(refused.gatewayId());
         assertThat(retry.session()).isEqualTo(95);
         driver.outcome("n2", retry, 1);
         assertThat(driver.take()).containsExactly(new Effect.Answer(number, 101, new Reply.Replied(Driver.COMMAND)));
@@ -146,7 +146,7 @@ class RenewalTest {
 
         driver.outcome("n3", second, 2, new Reply.SessionUnknown());
 
-        assertThat(serials(reopen("n3", 95))).containsExactly(1L);
+        assertThat(sequences(reopen("n3", 95))).containsExactly(1L);
     }
 
     @Test
@@ -181,7 +181,8 @@ class RenewalTest {
 
         driver.outcome("n2", old, 1, new Reply.SessionUnknown());
         driver.answer(
-                "n2", new ClientRpc.Refused(old.life(), retry.batch(), List.of(1L), Refusal.NOT_LEADER, null, true));
+                "n2",
+                new ClientRpc.Refused(old.gatewayId(), retry.batch(), List.of(1L), Refusal.NOT_LEADER, null, true));
 
         assertThat(driver.take()).isEmpty();
         driver.pass(Driver.T);
@@ -189,7 +190,7 @@ class RenewalTest {
     }
 
     @Test
-    void saysNotAppliedIfTheOnlyCopyWasRefusedWithItsSession() {
+    void failsAsSessionEndedIfTheOnlyAttemptWasRefusedWithItsSession() {
         long number = driver.ask(Driver.T);
         driver.outcome("n2", driver.sent(Propose.class), 2, new Reply.SessionUnknown());
 
@@ -206,7 +207,7 @@ class RenewalTest {
     }
 
     @Test
-    void saysUnknownIfAnEarlierCopyMayHaveBeenApplied() {
+    void failsAsUnknownIfAnEarlierAttemptMayHaveBeenApplied() {
         driver.ask(LONG);
         driver.take();
         driver.leaderIs(2, "n3");
@@ -218,7 +219,7 @@ class RenewalTest {
     }
 
     @Test
-    void saysUnknownOfWhatLeftInASessionThatHasEndedAndWasNotAnswered() {
+    void unansweredCommandOfAnEndedSessionFailsAsUnknown() {
         driver.askWithoutFlush(Driver.COMMAND, LONG);
         driver.askWithoutFlush(Driver.COMMAND, LONG);
         driver.did(driver.client.flush(driver.now));
@@ -233,7 +234,7 @@ class RenewalTest {
 
     /** Replies arrive in several messages, reordered and duplicated. The retry keeps the submission order. */
     @Test
-    void hearsWhatBecameOfAllThatLeftInASessionThatHasEnded() {
+    void awaitsAllOutcomesOfAnEndedSessionAndThenRetriesInOrder() {
         driver.ask(commandOf(1), LONG);
         Propose first = driver.sent(Propose.class);
         driver.ask(commandOf(2), LONG);
@@ -246,12 +247,12 @@ class RenewalTest {
         driver.outcome("n2", first, 2, new Reply.SessionUnknown());
 
         Propose retry = reopen("n2", 95);
-        assertThat(serials(retry)).containsExactly(1L, 2L, 3L);
+        assertThat(sequences(retry)).containsExactly(1L, 2L, 3L);
         assertThat(sizes(retry)).containsExactly(1, 2, 3);
     }
 
     @Test
-    void doublesItsHintWithEachRefusalUpToT() {
+    void retryDelayDoublesWithEachRefusalUpToTheElectionTimeout() {
         ClientSettings settings = new ClientSettings("bank", "n1", List.of("n1"), Driver.T, 1_000);
 
         assertThat(List.of(0, 1, 2, 3, 4, 5, 1_000))
@@ -266,7 +267,7 @@ class RenewalTest {
         List<Effect> effects = driver.take();
         assertThat(effects).noneMatch(Effect.Fail.class::isInstance);
         driver.did(effects);
-        driver.answer(leader, new ClientRpc.Opened(driver.sent(Open.class).life(), session));
+        driver.answer(leader, new ClientRpc.Opened(driver.sent(Open.class).gatewayId(), session));
         return driver.sent(Propose.class);
     }
 

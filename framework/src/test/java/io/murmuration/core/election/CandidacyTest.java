@@ -35,7 +35,7 @@ final class CandidacyTest {
     private static final Members FIVE = Members.voting(List.of(N1, N2, N3, N4, N5));
 
     @Test
-    void asksForPreVotesBehindAFenceAndWithoutATermOfItsOwn() {
+    void sendsPreVotesAfterTheFenceWithoutRaisingItsTerm() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
 
         List<Effect> fired = rig.timerFires();
@@ -50,7 +50,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void campaignsBallotThenFenceThenRequest() {
+    void candidatePersistsItsVoteThenFencesTheLogThenRequestsVotes() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         rig.settle(rig.timerFires());
 
@@ -69,7 +69,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void ofTwoThatStandAtOnceOneGivesUp() {
+    void preCandidateYieldsToARivalWithALongerLog() {
         Rig first = Rig.of(THREE, new Ballot(3, null), END);
         first.settle(first.timerFires());
         first.receivesAndSettles(N2, new PreVote(4, END));
@@ -85,7 +85,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void ofTwoWithTheSameLogTheLaterNameGivesUpAndNobodyForOneWhoCannotWin() {
+    void preCandidateWithAnEqualLogYieldsOnlyToAVoterWithAnEarlierName() {
         Peer first = new Peer("n0", new UUID(0, 9));
         Members three = Members.voting(List.of(first, N1, N2));
         Rig later = Rig.of(three, new Ballot(3, null), END);
@@ -99,7 +99,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void whoHasVotedForItselfGoesOnAlthoughAnotherOneStands() {
+    void candidateDoesNotYieldToARivalsPreVote() {
         Rig rig = Rig.of(THREE);
         rig.standsUntilCandidate();
 
@@ -143,7 +143,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void countsNeitherStrangersNorLearnersNorOtherIncarnations() {
+    void ignoresVotesOfNonMembersLearnersAndOtherIncarnations() {
         Members members = new Members(List.of(N1, N2, N3), List.of(), List.of(N4));
         Rig rig = Rig.of(members);
         rig.standsUntilCandidate();
@@ -158,7 +158,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void countsByTheMembersInFencedAndBothMajoritiesWhileTheyChange() {
+    void candidateNeedsBothMajoritiesOfTheJointConfigurationReportedAtTheFence() {
         Rig rig = Rig.of(THREE);
         rig.settle(rig.timerFires());
         List<Effect> run = rig.receives(N2, new PreVoteReply(0, 1, true));
@@ -191,7 +191,7 @@ final class CandidacyTest {
 
     /** A slow disk may delay a vote beyond the candidate's timeout. */
     @Test
-    void voteOfTheSameTermCountsAlsoBehindTheTimeout() {
+    void voteOfTheSameTermStillCountsAfterTheElectionTimeout() {
         Rig rig = Rig.of(THREE);
         rig.standsUntilCandidate();
         rig.runsFor(Rig.T.multipliedBy(5));
@@ -203,7 +203,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void standsForNothingWhileItsOwnVoteIsBeingWritten() {
+    void followerDoesNotCampaignWhileItsVoteIsBeingPersisted() {
         Rig rig = Rig.of(THREE, new Ballot(4, null), END);
         List<Effect> asked = rig.receives(N2, new RequestVote(4, END, false));
         List<Effect> vote = rig.answers(one(Effect.Fence.class, asked));
@@ -230,7 +230,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void realTermOfAPreVoteReplyIsAdopted() {
+    void adoptsTheHigherCurrentTermOfAPreVoteReply() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         rig.settle(rig.timerFires());
 
@@ -250,7 +250,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void heartbeatOfItsTermEndsACandidacyAlsoWhileTheBallotIsBeingWritten() {
+    void heartbeatOfTheSameTermEndsACandidacyWhileItsVoteIsBeingPersisted() {
         Rig rig = Rig.of(THREE);
         rig.settle(rig.timerFires());
         List<Effect> run = rig.receives(N2, new PreVoteReply(0, 1, true));
@@ -266,7 +266,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void higherTermDropsACampaignWhoseFenceIsUnderWay() {
+    void higherTermAbortsACampaignThatAwaitsItsFence() {
         Rig rig = Rig.of(THREE);
         rig.settle(rig.timerFires());
         List<Effect> run = rig.receives(N2, new PreVoteReply(0, 1, true));
@@ -281,7 +281,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void timerDoesNotDoubleACandidacyThatWaitsForItsFence() {
+    void timeoutStartsNoSecondCampaignWhileTheFirstAwaitsItsFence() {
         Rig rig = Rig.of(THREE);
         List<Effect> first = rig.timerFires();
 
@@ -293,13 +293,13 @@ final class CandidacyTest {
 
     /** Holds for any clock value, including a negative one. */
     @Test
-    void waitsForNothingBeforeItStarts() {
+    void setsNoTimerBeforeItStarts() {
         assertThat(Rig.unopened(THREE, Ballot.NONE, EntryId.NONE).election.wakeAt())
                 .isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void timersAreDrawnAnewFromTToTwiceT() {
+    void eachElectionTimeoutIsRandomBetweenOneAndTwoBaseTimeouts() {
         Rig rig = Rig.of(THREE);
         Set<Long> drawn = new HashSet<>();
 
@@ -330,7 +330,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void lateTimerStandsWhenTheMailboxHeldNoLeader() {
+    void lateTimerStartsPreVoteIfTheDrainedMailboxHeldNoHeartbeat() {
         Rig rig = Rig.following(THREE, 3, END);
         rig.now = rig.election.wakeAt() + Rig.T.toNanos();
         rig.election.wake(rig.now);
@@ -341,7 +341,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void timerOnlyALittleLateStandsAtOnce() {
+    void slightlyLateTimerStartsPreVoteWithoutDrainingTheMailbox() {
         Rig rig = Rig.following(THREE, 3, END);
         rig.now = rig.election.wakeAt() + Rig.T.toNanos() / 4;
 
@@ -384,7 +384,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void learnersDoNotStand() {
+    void learnerNeverCampaigns() {
         Rig rig = Rig.of(new Members(List.of(N2, N3), List.of(), List.of(N1)), new Ballot(3, null), END);
 
         List<Effect> all = rig.runsFor(Rig.T.multipliedBy(10));
@@ -396,7 +396,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void campaignNowIsObeyedWithoutPreVoteInExactlyItsTerm() {
+    void campaignNowOfTheCurrentTermStartsAnElectionWithoutPreVote() {
         Rig rig = Rig.following(THREE, 3, END);
 
         List<Effect> all = rig.receivesAndSettles(N2, new CampaignNow(3, 1));
@@ -409,7 +409,7 @@ final class CandidacyTest {
 
     /** The message was delayed: the transfer has been abandoned, and the leader is still in office. */
     @Test
-    void campaignNowThatComesLateIsNotObeyed() {
+    void campaignNowOlderThanAnElectionTimeoutIsIgnored() {
         Rig rig = Rig.following(THREE, 3, END);
         Rig another = Rig.following(THREE, 3, END);
 
@@ -440,7 +440,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void campaignNowOfAnotherTermIsNotObeyed() {
+    void campaignNowOfAnotherTermStartsNoElection() {
         Rig rig = Rig.following(THREE, 3, END);
 
         List<Effect> lower = rig.receivesAndSettles(N2, new CampaignNow(2, 1));
@@ -464,7 +464,7 @@ final class CandidacyTest {
     }
 
     @Test
-    void pauseOfTheProcessIsNotTakenForASilentDisk() {
+    void processPauseIsNotMistakenForADiskStall() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         rig.election.termSeen(4, rig.now);
         rig.passes(Duration.ofSeconds(70));

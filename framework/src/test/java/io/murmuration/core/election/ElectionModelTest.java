@@ -17,7 +17,7 @@ final class ElectionModelTest {
 
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 2, 3, 5})
-    void electsSafelyInTroubleAndSettlesWhenItIsQuiet(int size) {
+    void electsSafelyUnderFaultsAndStabilizesOnceTheyEnd(int size) {
         int reads = 0;
         int commits = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -94,7 +94,7 @@ final class ElectionModelTest {
     /** All campaign before hearing from each other, and a loser grants the next pre-vote before the votes arrive. */
     @ParameterizedTest(name = "{0} nodes, {1} ms")
     @CsvSource({"3, 500", "4, 500", "5, 500", "4, 2000"})
-    void electsOneOfManyThatStandTogetherHoweverSlowTheDisksAre(int size, long sync) {
+    void electsALeaderAmongSimultaneousCandidatesHoweverSlowTheDisksAre(int size, long sync) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             ElectionModel model = new ElectionModel(seed, size);
             model.sync = sync;

@@ -44,7 +44,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void firstOfThoseWhoAreLeftStandsAtOnce() {
+    void firstRankedVoterStartsPreVoteAtOnceWhenTheLeaderProcessDies() {
         Rig rig = Rig.following(THREE, 3, END);
 
         List<Effect> effects = gone(rig, "n2");
@@ -57,7 +57,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void othersStandOneTurnAfterTheOther() {
+    void secondRankedVoterStartsPreVoteOneTurnLater() {
         Rig rig = Rig.following(SECOND, 3, END);
         long told = rig.now;
 
@@ -69,7 +69,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void turnsAreCountedAmongVotersWithoutTheOneThatIsGone() {
+    void rankCountsOnlyVotersAndSkipsTheDeadLeader() {
         Members five = new Members(List.of(N1, N2, N3, N4), List.of(), List.of(N0));
 
         assertThat(LeaderDownHint.rank(five, "n1", "n2")).isZero();
@@ -79,7 +79,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void leaderThatWasHeardMakesNobodyRefuseAnyMore() {
+    void followerGrantsVotesAtOnceAfterALeaderDownHint() {
         Rig rig = Rig.following(SECOND, 3, END);
         List<Effect> before = rig.receivesAndSettles(N0, new PreVote(4, END));
 
@@ -93,7 +93,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void whoHasAgreedToAnotherCandidacyLetsItGoFirst() {
+    void followerThatGrantedAVoteDelaysItsOwnCampaign() {
         Rig rig = Rig.following(SECOND, 3, END);
         gone(rig, "n2");
         rig.receivesAndSettles(N0, new PreVote(4, END));
@@ -111,7 +111,7 @@ final class LeaderDownHintTest {
 
     /** It does not wait for Log a second time, so that replies in flight count. */
     @Test
-    void whoWasRefusedAsksAgainWhenItIsSaidAgain() {
+    void rejectedPreCandidateResendsPreVotesWhenTheHintRepeats() {
         Rig rig = Rig.following(THREE, 3, END);
         gone(rig, "n2");
         rig.receivesAndSettles(N3, new PreVoteReply(3, 4, false));
@@ -125,7 +125,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void candidateIsLeftAloneForHalfOfT() {
+    void repeatedHintDoesNotRestartACampaignForHalfAnElectionTimeout() {
         Rig rig = Rig.following(THREE, 3, END);
         gone(rig, "n2");
         rig.receivesAndSettles(N3, new PreVoteReply(3, 4, true));
@@ -142,7 +142,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void leaderThatIsHeardAgainIsFollowedAgain() {
+    void heartbeatFromTheLeaderCancelsTheHint() {
         Rig rig = Rig.following(THREE, 3, END);
         gone(rig, "n2");
 
@@ -155,7 +155,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void lateHeartbeatOfTheProcessCostsNoMoreThanUntilItIsSaidAgain() {
+    void repeatedHintRestartsPreVoteAfterALateHeartbeatFromTheDeadLeader() {
         Rig rig = Rig.following(THREE, 3, END);
         gone(rig, "n2");
         heartbeat(rig, N2, 2);
@@ -167,7 +167,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void hintOutlivesTheTermOfACandidateThatFailed() {
+    void hintStillAppliesAfterAFailedCandidateRaisedTheTerm() {
         Rig rig = Rig.following(SECOND, 3, END);
         gone(rig, "n2");
         rig.receivesAndSettles(N0, new RequestVote(4, EntryId.NONE, false));
@@ -180,7 +180,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void whoHasWonForgetsIt() {
+    void winningTheElectionClearsTheHint() {
         Rig rig = Rig.following(THREE, 3, END);
         gone(rig, "n2");
         rig.receivesAndSettles(N3, new PreVoteReply(3, 4, true));
@@ -195,7 +195,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void withLeasesItIsOfNoEffect() {
+    void hintIsIgnoredWhenLeasesAreEnabled() {
         Rig rig = Rig.following(THREE, 3, END, LEASES);
         long deadline = rig.election.wakeAt();
 
@@ -209,7 +209,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void endOfAnotherFollowersProcessIsOfNoEffect() {
+    void followerIgnoresAHintAboutAnotherFollower() {
         Rig rig = Rig.following(THREE, 3, END);
         long deadline = rig.election.wakeAt();
 
@@ -222,7 +222,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void leaderLeadsOn() {
+    void leaderIgnoresAHintAboutAFollower() {
         Rig rig = Rig.leading(THREE);
 
         List<Effect> effects = gone(rig, "n2");
@@ -232,7 +232,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void whoDoesNotVoteStandsNotButAgrees() {
+    void learnerNeverCampaignsButGrantsPreVotesAfterAHint() {
         Members learner = new Members(List.of(N0, N2, N3), List.of(), List.of(N1));
         Rig rig = Rig.following(learner, 3, END);
 
@@ -245,7 +245,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void whoDozesWakesAndStandsAndALeaderThatLivesIsToldSo() {
+    void quiescentFollowerWakesNotifiesTheLeaderAndStartsPreVoteOnAHint() {
         Rig rig = Rig.following(THREE, 1, END, new ElectionSettings(T, 0, OptionalInt.empty(), true));
         rig.election.logPulse(END, END.index(), false, END.index(), rig.now);
         rig.election.machinePulse(END.index(), rig.now);
@@ -261,7 +261,7 @@ final class LeaderDownHintTest {
     }
 
     @Test
-    void namesTheOthersWhoseProcessesMatter() {
+    void monitoredPeersFollowTheCurrentConfiguration() {
         Rig rig = Rig.following(THREE, 3, END);
 
         assertThat(rig.election.near()).containsExactly("n2", "n3");

@@ -1,6 +1,6 @@
 package io.murmuration.core.election;
 
-import static io.murmuration.core.election.Rig.LIFE;
+import static io.murmuration.core.election.Rig.GATEWAY_ID;
 import static io.murmuration.core.election.Rig.N1;
 import static io.murmuration.core.election.Rig.N2;
 import static io.murmuration.core.election.Rig.N3;
@@ -43,11 +43,11 @@ final class LeadershipTest {
     }
 
     private static List<Effect> read(Rig rig, long id, long index) {
-        return rig.election.confirmRead("n3", LIFE, id, index, 1, rig.now);
+        return rig.election.confirmRead("n3", GATEWAY_ID, id, index, 1, rig.now);
     }
 
     @Test
-    void heartbeatsGoToAllOtherMembersEachTenthOfT() {
+    void leaderSendsHeartbeatsToVotersAndLearnersEveryInterval() {
         Members members = new Members(List.of(N1, N2, N3), List.of(), List.of(N4));
         Rig rig = Rig.leading(members);
 
@@ -88,14 +88,14 @@ final class LeadershipTest {
         assertThat(lost)
                 .contains(
                         new Effect.Resign(1),
-                        new Effect.Answer("n3", new ReadRefused(LIFE, 7, Refusal.NOT_LEADER, null)),
+                        new Effect.Answer("n3", new ReadRefused(GATEWAY_ID, 7, Refusal.NOT_LEADER, null)),
                         new Effect.LeaderIs(1, null));
         assertThat(rig.role()).isNotEqualTo(Role.LEADER);
         assertThat(rig.term()).isEqualTo(1);
     }
 
     @Test
-    void leaderThatNeverHearsItsMajorityStepsDownAfterT() {
+    void leaderWithoutAnyHeartbeatReplyStepsDownAfterOneElectionTimeout() {
         Rig rig = Rig.leading(THREE);
 
         List<Effect> all = rig.runsFor(T.minusNanos(1));
@@ -105,7 +105,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void majorityForCheckQuorumIsOfVotersInTheirPresentIncarnation() {
+    void checkQuorumCountsOnlyVotersInTheirCurrentIncarnation() {
         Rig rig = Rig.leading(new Members(List.of(N1, N2, N3), List.of(), List.of(N4)));
 
         List<Effect> all = answersFor(rig, T.multipliedBy(2), N4, Rig.N5, new Peer("n2", new UUID(1, 1)));
@@ -114,7 +114,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void pausedLeaderLooksIntoItsMailboxBeforeItStepsDown() {
+    void pausedLeaderDrainsItsMailboxBeforeSteppingDown() {
         Rig rig = Rig.leading(THREE);
         rig.passes(T.multipliedBy(3));
 
@@ -127,7 +127,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void onlyVoterLeadsOn() {
+    void soleVoterRemainsLeaderWithoutHeartbeats() {
         Rig rig = Rig.of(Members.voting(List.of(N1)));
         rig.settle(rig.timerFires());
 
@@ -193,7 +193,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void followerAnswersHeartbeatsWithWhatItsPulsesSaid() {
+    void heartbeatReplyCarriesTheResultsOfTheLatestHealthProbes() {
         Rig rig = Rig.following(THREE, 3, END);
         rig.election.logPulse(new EntryId(8, 3), 0, false, 8, rig.now);
         rig.election.machinePulse(6, rig.now);
@@ -204,7 +204,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void followerAsksItsLogAndMachineForAPulseOnceAndIsUnwellAfterFourT() {
+    void followerReportsUnhealthyWhenAProbeIsUnansweredForFourTimeouts() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         List<Effect> first = rig.receives(N2, new Heartbeat(3, 1));
         assertThat(first).contains(new Effect.AskLogPulse(), new Effect.AskMachinePulse());
@@ -230,7 +230,7 @@ final class LeadershipTest {
 
     /** Entry writes may queue behind those of snapshots and of entries that have since been replaced. */
     @Test
-    void aDiskThatFinishesAnyWriteGetsOn() {
+    void diskCountsAsHealthyWhileAnyWriteCompletes() {
         assertThat(saidAfterSixTimeouts(round -> round / 4)).isTrue();
         assertThat(saidAfterSixTimeouts(round -> 3)).isFalse();
     }
@@ -248,7 +248,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void leaderAsksForAPulseEachRound() {
+    void leaderProbesItsLogAndMachineEveryHeartbeatRound() {
         Rig rig = Rig.leading(THREE);
         rig.election.logPulse(END, 0, false, 8, rig.now);
         rig.election.machinePulse(5, rig.now);
@@ -268,7 +268,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void leaderIsToldOnceAndAgainAfterItWasForgotten() {
+    void followerAnnouncesItsLeaderOnceAndAgainAfterAnElectionTimeout() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         List<Effect> first = rig.receives(N2, new Heartbeat(3, 1));
         List<Effect> second = rig.receives(N2, new Heartbeat(3, 2));
@@ -283,7 +283,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void heartbeatOfAHigherTermIsActedOnOnlyBehindTheFenceAndTheNewestIsAnswered() {
+    void higherTermHeartbeatsWaitForTheFenceAndOnlyTheNewestIsAnswered() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         List<Effect> adopted = rig.receives(N2, new Heartbeat(4, 1));
         List<Effect> more = rig.receives(N2, new Heartbeat(4, 2));
@@ -302,7 +302,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void entriesAreAsGoodAsAHeartbeat() {
+    void appendFromTheLeaderCountsAsAHeartbeat() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
 
         List<Effect> all = rig.election.leaderHeard(3, "n2", rig.now);

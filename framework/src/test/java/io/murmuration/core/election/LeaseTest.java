@@ -1,6 +1,6 @@
 package io.murmuration.core.election;
 
-import static io.murmuration.core.election.Rig.LIFE;
+import static io.murmuration.core.election.Rig.GATEWAY_ID;
 import static io.murmuration.core.election.Rig.N1;
 import static io.murmuration.core.election.Rig.N2;
 import static io.murmuration.core.election.Rig.N3;
@@ -34,11 +34,11 @@ final class LeaseTest {
     }
 
     private static List<Effect> read(Rig of) {
-        return of.election.confirmRead("n3", LIFE, 1, 7, 1, of.now);
+        return of.election.confirmRead("n3", GATEWAY_ID, 1, 7, 1, of.now);
     }
 
     private static boolean ready(List<Effect> effects) {
-        return effects.contains(new Effect.Answer("n3", new ReadReady(LIFE, 1, 7)));
+        return effects.contains(new Effect.Answer("n3", new ReadReady(GATEWAY_ID, 1, 7)));
     }
 
     private List<Effect> answers(Peer peer, long round) {
@@ -53,7 +53,7 @@ final class LeaseTest {
         List<Effect> effects = read();
 
         assertThat(before).isFalse();
-        assertThat(effects).containsExactly(new Effect.Answer("n3", new ReadReady(LIFE, 1, 7)));
+        assertThat(effects).containsExactly(new Effect.Answer("n3", new ReadReady(GATEWAY_ID, 1, 7)));
     }
 
     @Test
@@ -92,7 +92,7 @@ final class LeaseTest {
     }
 
     @Test
-    void oneOfFiveIsNoMajority() {
+    void leaseNeedsRepliesFromAMajority() {
         Rig five = Rig.leading(THREE, LEASES);
         five.members = Members.voting(List.of(N1, N2, N3, N4, Rig.N5));
         five.election.membersChanged(five.members, true, five.now);
@@ -108,7 +108,7 @@ final class LeaseTest {
 
     /** A pause between the answer and the read: only the clock says that the lease has ended. */
     @Test
-    void leaseEndsWhileTheProcessStandsStill() {
+    void leaseExpiresDuringAProcessPause() {
         answers(N2, 1);
         boolean before = ready(read());
 
@@ -119,7 +119,7 @@ final class LeaseTest {
     }
 
     @Test
-    void answerThatComesAfterThePauseOpensNoLease() {
+    void heartbeatReplyReceivedAfterAPauseGrantsNoLease() {
         rig.passes(T.multipliedBy(3));
         answers(N2, 1);
 
@@ -127,7 +127,7 @@ final class LeaseTest {
     }
 
     @Test
-    void leaseIsVoidWhenMembersChangeUntilARoundThatStartedAfterwards() {
+    void configurationChangeVoidsTheLeaseUntilANewHeartbeatRound() {
         rig.runsFor(T.dividedBy(10));
         answers(N2, 1);
         Members more = new Members(List.of(N1, N2, N3), List.of(), List.of(N4));
@@ -147,7 +147,7 @@ final class LeaseTest {
     }
 
     @Test
-    void thereIsNoneForTheRestOfATermInWhichSomebodyWasToldToCampaign() {
+    void sendingCampaignNowDisablesTheLeaseForTheRestOfTheTerm() {
         answers(N2, 1);
         boolean before = ready(read());
         rig.election.handOver(1, new Wanted("n2"), rig.now);
@@ -166,7 +166,7 @@ final class LeaseTest {
     }
 
     @Test
-    void laterRoundProlongsIt() {
+    void laterHeartbeatRoundExtendsTheLease() {
         answers(N2, 1);
         rig.runsFor(T.dividedBy(2));
         answers(N3, 6);

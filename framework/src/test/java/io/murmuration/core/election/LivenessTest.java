@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.election.Liveness.Close;
 import io.murmuration.core.election.Liveness.Connect;
 import io.murmuration.core.election.Liveness.Gone;
-import io.murmuration.core.election.Liveness.Order;
+import io.murmuration.core.election.Liveness.Action;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,18 +25,18 @@ final class LivenessTest {
         return connect;
     }
 
-    private static Connect connect(List<Order> orders) {
-        assertThat(orders).hasSize(1).first().isInstanceOf(Connect.class);
-        return (Connect) orders.get(0);
+    private static Connect connect(List<Action> actions) {
+        assertThat(actions).hasSize(1).first().isInstanceOf(Connect.class);
+        return (Connect) actions.get(0);
     }
 
     /** Time passes; each attempt is refused. */
-    private List<Order> refusedFor(long nanos) {
+    private List<Action> refusedFor(long nanos) {
         long end = now + nanos;
-        List<Order> all = new ArrayList<>();
+        List<Action> all = new ArrayList<>();
         while (liveness.wakeAt() != Long.MAX_VALUE && liveness.wakeAt() - end <= 0) {
             now = liveness.wakeAt();
-            for (Order order : liveness.wake(now)) {
+            for (Action order : liveness.wake(now)) {
                 all.add(order);
                 all.addAll(liveness.refused(((Connect) order).node(), ((Connect) order).attempt(), now));
             }
@@ -46,25 +46,25 @@ final class LivenessTest {
     }
 
     @Test
-    void processIsGoneIfItsConnectionIsClosedAndAnotherRefused() {
+    void peerIsReportedDownWhenItsConnectionClosesAndAReconnectIsRefused() {
         open("n2");
 
         Connect again = connect(liveness.closed("n2", 1, now));
-        List<Order> refused = liveness.refused("n2", again.attempt(), now);
+        List<Action> refused = liveness.refused("n2", again.attempt(), now);
 
         assertThat(refused).containsExactly(new Gone("g", "n2"));
     }
 
     @Test
-    void itIsSaidAgainForTAndThenTriedRarely() {
+    void downHintRepeatsForOneElectionTimeoutAndThenReconnectsBackOff() {
         open("n2");
         Connect again = connect(liveness.closed("n2", 1, now));
         liveness.refused("n2", again.attempt(), now);
 
-        List<Order> first = refusedFor(T / 10);
-        List<Order> rest = refusedFor(T - T / 10);
-        List<Order> later = refusedFor(20 * T);
-        List<Order> muchLater = refusedFor(200 * T);
+        List<Action> first = refusedFor(T / 10);
+        List<Action> rest = refusedFor(T - T / 10);
+        List<Action> later = refusedFor(20 * T);
+        List<Action> muchLater = refusedFor(200 * T);
 
         assertThat(first).filteredOn(Gone.class::isInstance).hasSizeBetween(2, 4);
         assertThat(rest).filteredOn(Gone.class::isInstance).hasSizeBetween(8, 10);
@@ -73,7 +73,7 @@ final class LivenessTest {
     }
 
     @Test
-    void connectionThatIsTakenAgainIsNoHint() {
+    void successfulReconnectGivesNoDownHint() {
         open("n2");
         Connect again = connect(liveness.closed("n2", 1, now));
 
@@ -83,7 +83,7 @@ final class LivenessTest {
     }
 
     @Test
-    void attemptThatNobodyAnswersIsNoHintNorAreLaterRefusals() {
+    void unansweredReconnectGivesNoDownHintEvenIfLaterOnesAreRefused() {
         open("n2");
         Connect again = connect(liveness.closed("n2", 1, now));
 
@@ -93,17 +93,17 @@ final class LivenessTest {
     }
 
     @Test
-    void nodeThatWasNeverThereIsNotGone() {
+    void peerThatWasNeverConnectedIsNotReportedDown() {
         liveness.near("g", List.of("n2"), now);
 
-        List<Order> refused = liveness.refused("n2", 1, now);
+        List<Action> refused = liveness.refused("n2", 1, now);
 
         assertThat(refused).isEmpty();
         assertThat(refusedFor(100 * T)).isNotEmpty().noneMatch(Gone.class::isInstance);
     }
 
     @Test
-    void processThatIsBackIsGoneAgainWhenItDiesAgain() {
+    void restartedPeerIsReportedDownAgainWhenItDiesAgain() {
         open("n2");
         Connect again = connect(liveness.closed("n2", 1, now));
         liveness.refused("n2", again.attempt(), now);
@@ -118,12 +118,12 @@ final class LivenessTest {
     }
 
     @Test
-    void whateverTakesConnectionsAndClosesThemIsNotStormed() {
+    void reconnectsBackOffFromAPeerThatAcceptsAndClosesConnections() {
         Connect next = connect(liveness.near("g", List.of("n2"), now));
         int attempts = 0;
         for (long end = now + 20 * T; now - end < 0; attempts++) {
             liveness.opened("n2", next.attempt(), now);
-            List<Order> closed = liveness.closed("n2", next.attempt(), now);
+            List<Action> closed = liveness.closed("n2", next.attempt(), now);
             if (closed.isEmpty()) {
                 now = liveness.wakeAt();
                 closed = liveness.wake(now);
@@ -135,7 +135,7 @@ final class LivenessTest {
     }
 
     @Test
-    void allGroupsThatShareANodeAreTold() {
+    void downHintGoesToEveryGroupThatMonitorsThePeer() {
         open("n2");
         assertThat(liveness.near("h", List.of("n2"), now)).isEmpty();
 
@@ -146,7 +146,7 @@ final class LivenessTest {
     }
 
     @Test
-    void whoIsNearToNoGroupAnyMoreIsLeftAlone() {
+    void connectionClosesOnceNoGroupMonitorsThePeer() {
         open("n2");
         liveness.near("h", List.of("n2"), now);
 
@@ -158,7 +158,7 @@ final class LivenessTest {
     }
 
     @Test
-    void whatBecameOfAnEarlierAttemptIsNotBelieved() {
+    void resultOfAnEarlierConnectionAttemptIsIgnored() {
         open("n2");
         liveness.near("g", List.of(), now);
         Connect anew = connect(liveness.near("g", List.of("n2"), now));

@@ -251,7 +251,7 @@ final class ModelNode implements Effect.Port {
             local(
                     "to election",
                     5,
-                    () -> perform(election.confirmRead(peer.node(), Rig.LIFE, came, index, term, model.now)));
+                    () -> perform(election.confirmRead(peer.node(), Rig.GATEWAY_ID, came, index, term, model.now)));
         }
     }
 

@@ -22,7 +22,7 @@ final class NoLeaderReasonTest {
     }
 
     @Test
-    void namesThoseWhoAreSilentAndSinceWhen() {
+    void namesTheSilentVotersAndHowLongTheyHaveBeenSilent() {
         Rig rig = Rig.of(THREE);
         rig.runsFor(Duration.ofMillis(2_700));
 
@@ -30,7 +30,7 @@ final class NoLeaderReasonTest {
     }
 
     @Test
-    void namesOnlyOneOfTwo() {
+    void namesTheSilentVoterInAGroupOfTwo() {
         Rig rig = Rig.of(Members.voting(List.of(N1, N2)));
         rig.runsFor(Duration.ofMillis(1_500));
 
@@ -51,7 +51,7 @@ final class NoLeaderReasonTest {
     }
 
     @Test
-    void saysWhatElseIsMissing() {
+    void explainsStartupRestartLearnerAndVoterlessCases() {
         Rig unopened = Rig.unopened(THREE, Ballot.NONE, EntryId.NONE);
         unopened.election.start(unopened.now);
         Rig restarted = Rig.restarted(THREE, new Ballot(3, null), EntryId.NONE);

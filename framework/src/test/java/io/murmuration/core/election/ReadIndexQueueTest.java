@@ -1,6 +1,6 @@
 package io.murmuration.core.election;
 
-import static io.murmuration.core.election.Rig.LIFE;
+import static io.murmuration.core.election.Rig.GATEWAY_ID;
 import static io.murmuration.core.election.Rig.N1;
 import static io.murmuration.core.election.Rig.N2;
 import static io.murmuration.core.election.Rig.N3;
@@ -36,11 +36,11 @@ final class ReadIndexQueueTest {
     }
 
     private static ReadReady ready(long id, long index) {
-        return new ReadReady(LIFE, id, index);
+        return new ReadReady(GATEWAY_ID, id, index);
     }
 
     private static List<Effect> read(Rig rig, long id, long index) {
-        return rig.election.confirmRead("n3", LIFE, id, index, 1, rig.now);
+        return rig.election.confirmRead("n3", GATEWAY_ID, id, index, 1, rig.now);
     }
 
     private static List<String> asked(List<Effect> effects) {
@@ -69,7 +69,7 @@ final class ReadIndexQueueTest {
     }
 
     @Test
-    void readStartsARoundAtOnceIfNoneIsUnderWay() {
+    void readStartsAHeartbeatRoundAtOnceIfNoneIsInFlight() {
         Rig rig = quiet();
 
         List<Effect> asked = read(rig, 7, 3);
@@ -80,7 +80,7 @@ final class ReadIndexQueueTest {
     }
 
     @Test
-    void readsShareARoundAndTheNextOneStartsWhenATenthOfTHasPassed() {
+    void queuedReadsShareTheNextPeriodicHeartbeatRound() {
         Rig rig = quiet();
         read(rig, 1, 3);
         read(rig, 2, 4);
@@ -98,7 +98,7 @@ final class ReadIndexQueueTest {
     }
 
     @Test
-    void roundForReadsAsksNoMoreVotersThanAMajorityNeedsTheQuickestFirst() {
+    void readRoundContactsOnlyTheFastestMajority() {
         Rig rig = Rig.leading(THREE);
         rig.receives(N3, reply(1, 1));
         rig.passes(Duration.ofMillis(1));
@@ -110,7 +110,7 @@ final class ReadIndexQueueTest {
     }
 
     @Test
-    void whoIsSilentHoldsAReadUpUntilTheNextRoundOfAllAndIsPassedOverThen() {
+    void silentVoterDelaysAReadUntilTheNextFullRoundAndIsThenSkipped() {
         Rig rig = quiet();
         assertThat(asked(read(rig, 7, 3))).containsExactly("n2");
 
@@ -121,7 +121,7 @@ final class ReadIndexQueueTest {
     }
 
     @Test
-    void readsDoNotPutOffTheRoundOfAll() {
+    void readsDoNotPostponeTheFullHeartbeatRound() {
         Rig rig = quiet();
         for (int round = 2; round < 12; round++) {
             rig.passes(BEAT.dividedBy(10));
@@ -171,7 +171,7 @@ final class ReadIndexQueueTest {
                 (HeartbeatReply) said(follower.receives(N2, late)).get(0);
 
         // From here on the follower may follow, and vote for, somebody else.
-        List<Effect> asked = leader.election.confirmRead("n3", LIFE, 7, 3, 3, leader.now);
+        List<Effect> asked = leader.election.confirmRead("n3", GATEWAY_ID, 7, 3, 3, leader.now);
         List<Effect> effects = leader.receives(N2, answer);
 
         assertThat(said(asked)).contains(new Heartbeat(3, 2));
@@ -180,7 +180,7 @@ final class ReadIndexQueueTest {
     }
 
     @Test
-    void majorityForAReadIsOfVotersEachOnce() {
+    void readQuorumCountsEachCurrentVoterOnce() {
         Members five = Members.voting(List.of(N1, N2, N3, N4, Rig.N5));
         Rig rig = Rig.of(five);
         rig.settle(rig.timerFires());
@@ -213,12 +213,13 @@ final class ReadIndexQueueTest {
         Rig leader = Rig.leading(THREE);
         Rig follower = Rig.following(THREE, 3, END);
 
-        List<Effect> older = leader.election.confirmRead("n3", LIFE, 7, 3, 0, leader.now);
-        List<Effect> following = follower.election.confirmRead("n3", LIFE, 7, 3, 3, follower.now);
+        List<Effect> older = leader.election.confirmRead("n3", GATEWAY_ID, 7, 3, 0, leader.now);
+        List<Effect> following = follower.election.confirmRead("n3", GATEWAY_ID, 7, 3, 3, follower.now);
 
-        assertThat(older).containsExactly(new Effect.Answer("n3", new ReadRefused(LIFE, 7, Refusal.NOT_LEADER, "n1")));
+        assertThat(older)
+                .containsExactly(new Effect.Answer("n3", new ReadRefused(GATEWAY_ID, 7, Refusal.NOT_LEADER, "n1")));
         assertThat(following)
-                .containsExactly(new Effect.Answer("n3", new ReadRefused(LIFE, 7, Refusal.NOT_LEADER, "n2")));
+                .containsExactly(new Effect.Answer("n3", new ReadRefused(GATEWAY_ID, 7, Refusal.NOT_LEADER, "n2")));
     }
 
     @Test
@@ -228,7 +229,7 @@ final class ReadIndexQueueTest {
 
         List<Effect> lost = rig.receives(N2, reply(2, 2));
 
-        assertThat(lost).contains(new Effect.Answer("n3", new ReadRefused(LIFE, 7, Refusal.NOT_LEADER, null)));
+        assertThat(lost).contains(new Effect.Answer("n3", new ReadRefused(GATEWAY_ID, 7, Refusal.NOT_LEADER, null)));
     }
 
     @Test
@@ -251,6 +252,7 @@ final class ReadIndexQueueTest {
         }
 
         assertThat(read(rig, 10_000, 1))
-                .containsExactly(new Effect.Answer("n3", new ReadRefused(LIFE, 10_000, Refusal.OVERLOADED, "n1")));
+                .containsExactly(
+                        new Effect.Answer("n3", new ReadRefused(GATEWAY_ID, 10_000, Refusal.OVERLOADED, "n1")));
     }
 }

@@ -30,7 +30,7 @@ class RemovalTest {
      * majority of the old members, whose logs are longer, so only n1 can win.
      */
     @Test
-    void whoHoldsUncommittedMembersWithoutItselfStandsAndIsElectedByTheOthers() {
+    void voterWithAnUncommittedRemovalCampaignsWithoutCountingItsOwnVote() {
         Rig rig = Rig.of(MOVED, new Ballot(3, null), new EntryId(7, 3));
         rig.leaving = true;
         rig.settle(rig.election.membersChanged(MOVED, true, rig.now));
@@ -52,7 +52,7 @@ class RemovalTest {
     }
 
     @Test
-    void aLeaderWithoutAVoteKeepsItsOfficeByTheAnswersOfOthersOnly() {
+    void removedLeaderDoesNotCountItselfForCheckQuorum() {
         Rig rig = Rig.leading(THREE);
         rig.settle(rig.election.membersChanged(Members.voting(List.of(N2, N3)), true, rig.now));
 
@@ -64,7 +64,7 @@ class RemovalTest {
     }
 
     @Test
-    void doesNotStandOnceItsRemovalIsCommitted() {
+    void doesNotCampaignOnceItsRemovalIsCommitted() {
         Rig rig = Rig.of(MOVED, new Ballot(3, null), new EntryId(7, 3));
         rig.settle(rig.election.membersChanged(MOVED, true, rig.now));
 
@@ -76,7 +76,7 @@ class RemovalTest {
     }
 
     @Test
-    void isToldToCampaignInVainOnceItsRemovalIsCommitted() {
+    void ignoresCampaignNowOnceItsRemovalIsCommitted() {
         Rig rig = Rig.following(THREE, 3, EntryId.NONE);
         rig.members = MOVED;
         rig.settle(rig.election.membersChanged(MOVED, false, rig.now));
@@ -94,7 +94,7 @@ class RemovalTest {
     }
 
     @Test
-    void ofTwoIncarnationsOfANodeWhicheverAnswersIsHeardAsWhatItIs() {
+    void checkQuorumCountsTheVoterIncarnationOfANodeButNotItsLearnerIncarnation() {
         Peer wiped = new Peer("n3", new UUID(9, 9));
         Members replacing = new Members(THREE.voters(), List.of(), List.of(wiped));
         Rig rig = Rig.leading(THREE);
@@ -119,7 +119,7 @@ class RemovalTest {
     }
 
     @Test
-    void aCandidateAsksEachVoterByNameAlsoWhereALearnerHasItsName() {
+    void candidateAsksAVoterEvenIfALearnerHasTheSameNodeName() {
         Peer wiped = new Peer("n3", new UUID(9, 9));
         Rig rig = Rig.of(new Members(THREE.voters(), List.of(), List.of(wiped)));
 

@@ -26,7 +26,7 @@ public final class Rig {
     public static final Peer N4 = peer("n4");
     public static final Peer N5 = peer("n5");
     public static final Members THREE = Members.voting(List.of(N1, N2, N3));
-    public static final UUID LIFE = new UUID(7, 7);
+    public static final UUID GATEWAY_ID = new UUID(7, 7);
 
     public final Election election;
     public Members members;

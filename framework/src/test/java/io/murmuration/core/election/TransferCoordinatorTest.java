@@ -41,14 +41,14 @@ final class TransferCoordinatorTest {
 
     /** A healthy node: Log, disk and Machine respond and nothing is pending. */
     private Consumer<Election> well() {
-        return pulses(END, 9, 9, 9);
+        return healthProbes(END, 9, 9, 9);
     }
 
-    private Consumer<Election> pulses(EntryId last, long commit, long durable, long applied) {
-        return pulses(rig, last, commit, durable, applied);
+    private Consumer<Election> healthProbes(EntryId last, long commit, long durable, long applied) {
+        return healthProbes(rig, last, commit, durable, applied);
     }
 
-    private static Consumer<Election> pulses(Rig of, EntryId last, long commit, long durable, long applied) {
+    private static Consumer<Election> healthProbes(Rig of, EntryId last, long commit, long durable, long applied) {
         return election -> {
             election.logPulse(last, commit, last.index() > durable, durable, of.now);
             election.machinePulse(applied, of.now);
@@ -70,7 +70,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void whoIsLevelIsToldToCampaignEachTenthOfTUntilLogGivesUp() {
+    void leaderRepeatsCampaignNowToACaughtUpTargetUntilTheTransferIsAborted() {
         beats.pass(T, well(), N2_WELL, N3_SHORT);
 
         List<Effect> wanted = step(new Wanted("n2"));
@@ -86,7 +86,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void whoIsToldToCampaignIsToldForNoLongerThanT() {
+    void leaderRepeatsCampaignNowForAtMostOneElectionTimeout() {
         beats.pass(T, well(), N2_WELL);
         step(new Wanted("n2"));
         step(new Level(N2));
@@ -97,7 +97,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void onlyWhoWasChosenIsToldToCampaign() {
+    void onlyTheChosenTargetReceivesCampaignNow() {
         beats.pass(T, well(), N2_WELL, Says.well(N3, END));
         step(new Wanted("n2"));
 
@@ -106,7 +106,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void whoIsSilentOrIllIsRuledOut() {
+    void silentOrUnhealthyVoterIsRefusedAsTransferTarget() {
         beats.pass(T, well(), N2_WELL, new Says(N3, END, 9, false, 0));
         List<Effect> ill = step(new Wanted("n3"));
         new Beats(rig).pass(T, well(), new Says(N3, END, 9, false, 0));
@@ -125,7 +125,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void aNewLeaderWaitsForTheFirstAnswerOfItsSuccessor() {
+    void newLeaderWaitsForTheFirstHeartbeatReplyOfTheTransferTarget() {
         assertThat(step(new Wanted("n2"))).isEmpty();
 
         beats.pass(T.dividedBy(2), well(), N2_WELL);
@@ -134,7 +134,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void aNewLeaderDeclinesOnceItsSuccessorShouldHaveAnswered() {
+    void newLeaderDeclinesATransferWhoseTargetDoesNotReplyInTime() {
         assertThat(step(new Wanted("n2"))).isEmpty();
 
         beats.pass(T, well(), N3_SHORT);
@@ -146,7 +146,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void theBestHasTheMostOfTheLog() {
+    void transferWithoutATargetChoosesTheVoterWithTheLongestLog() {
         beats.pass(T, well(), N3_SHORT, N2_WELL);
 
         assertThat(step(new Wanted(null))).containsExactly(says(new Chosen(N2)));
@@ -156,18 +156,18 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void learnersAndWhoLeavesTheGroupNeverTakeOver() {
+    void learnersAndOutgoingVotersAreNeverChosenAsTarget() {
         Members joint = new Members(List.of(N1, N3), List.of(N1, N2), List.of(Rig.N4));
         Rig other = Rig.leading(THREE);
         other.members = joint;
         other.election.membersChanged(joint, true, other.now);
-        new Beats(other).pass(T, pulses(other, END, 9, 9, 9), N2_WELL, N3_SHORT, Says.well(Rig.N4, END));
+        new Beats(other).pass(T, healthProbes(other, END, 9, 9, 9), N2_WELL, N3_SHORT, Says.well(Rig.N4, END));
 
         assertThat(other.election.handOver(1, new Wanted(null), other.now)).containsExactly(says(new Chosen(N3)));
     }
 
     @Test
-    void leaderWhoseLogHangsHandsOverToTheFurthestAfterFourT() {
+    void leaderWithAStalledLogTransfersToTheLongestLogAfterFourTimeouts() {
         beats.pass(T, well(), N2_WELL, N3_SHORT);
 
         Beats hung = new Beats(rig).pass(T.multipliedBy(6), election -> {}, N2_WELL, N3_SHORT);
@@ -181,7 +181,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void leaderStaysIfNobodyCouldWinWithoutIt() {
+    void stalledLeaderStaysIfNoVoterCouldWinWithoutIt() {
         beats.pass(T, well(), N2_WELL, N3_SHORT);
 
         Beats hung = new Beats(rig).pass(T.multipliedBy(30), election -> {}, N2_WELL);
@@ -195,8 +195,8 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void leaderWhoseDiskHangsHandsOverAlthoughItsLogAnswers() {
-        Beats hung = beats.pass(T.multipliedBy(6), pulses(END, 9, 5, 9), N2_WELL, N3_SHORT);
+    void leaderWithAStalledDiskTransfersAlthoughItsLogAnswersProbes() {
+        Beats hung = beats.pass(T.multipliedBy(6), healthProbes(END, 9, 5, 9), N2_WELL, N3_SHORT);
 
         assertThat(hung.when(TELL_N2).get(0)).isBetween(40L, 43L);
         assertThat(hung.only(Effect.Warn.class).get(0).what()).startsWith("This node's disk has finished no write");
@@ -204,19 +204,19 @@ final class TransferCoordinatorTest {
 
     @Test
     void idleDiskIsNoStall() {
-        beats.pass(T.multipliedBy(30), pulses(END, 9, 9, 9), N2_WELL, N3_SHORT);
+        beats.pass(T.multipliedBy(30), healthProbes(END, 9, 9, 9), N2_WELL, N3_SHORT);
 
         assertThat(campaigns(beats)).isEmpty();
         assertThat(beats.only(Effect.Warn.class)).isEmpty();
     }
 
     @Test
-    void diskThatTakesThreeTForEachWriteNeverMakesALeaderResign() {
+    void diskThatTakesThreeTimeoutsPerWriteCausesNoTransfer() {
         for (int write = 0; write < 40; write++) {
             EntryId last = new EntryId(9 + write, 1);
             beats.pass(
                     T.multipliedBy(3),
-                    pulses(last, 8 + write, 8 + write, 8 + write),
+                    healthProbes(last, 8 + write, 8 + write, 8 + write),
                     Says.well(N2, last),
                     Says.well(N3, last));
         }
@@ -227,11 +227,11 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void leaderWhoseFoldHangsHandsOverToWhoHasAppliedMore() {
+    void leaderWithAStalledFoldTransfersToAVoterThatHasAppliedMore() {
         Says ahead = new Says(N3, SHORT, 8, true, 0);
         Says behind = new Says(N2, END, 6, true, 0);
 
-        Beats hung = beats.pass(T.multipliedBy(5), pulses(END, 9, 9, 6), behind, ahead);
+        Beats hung = beats.pass(T.multipliedBy(5), healthProbes(END, 9, 9, 6), behind, ahead);
 
         assertThat(hung.when(says(new Chosen(N3)))).hasSize(1).allMatch(beat -> beat >= 40 && beat <= 43);
         assertThat(campaigns(hung)).isEmpty();
@@ -239,10 +239,10 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void leaderWhoseFoldHangsStaysIfNobodyHasAppliedMore() {
+    void leaderWithAStalledFoldStaysIfNoHealthyVoterHasAppliedMore() {
         beats.pass(
                 T.multipliedBy(30),
-                pulses(END, 9, 9, 6),
+                healthProbes(END, 9, 9, 6),
                 new Says(N2, END, 6, true, 0),
                 new Says(N3, END, 8, false, 0));
 
@@ -252,7 +252,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void machineThatAnswersNoPulseIsStalledToo() {
+    void machineThatAnswersNoHealthProbeCountsAsStalled() {
         Beats hung = beats.pass(
                 T.multipliedBy(5),
                 election -> election.logPulse(END, 9, false, 9, rig.now),
@@ -264,7 +264,7 @@ final class TransferCoordinatorTest {
 
     @Test
     void leaderThatCommitsNothingReportsItAndResignsOncePerTerm() {
-        Beats grey = beats.pass(T.multipliedBy(40), pulses(END, 5, 9, 5), Says.well(N2, SHORT), N3_SHORT);
+        Beats grey = beats.pass(T.multipliedBy(40), healthProbes(END, 5, 9, 5), Says.well(N2, SHORT), N3_SHORT);
 
         List<Effect.Send> told = campaigns(grey);
         assertThat(told).isNotEmpty().hasSizeLessThanOrEqualTo(11);
@@ -277,16 +277,16 @@ final class TransferCoordinatorTest {
 
     @Test
     void leaderWhoseFollowerPullsALongSnapshotStays() {
-        beats.pass(T.multipliedBy(40), pulses(END, 5, 9, 5), N3_SHORT);
+        beats.pass(T.multipliedBy(40), healthProbes(END, 5, 9, 5), N3_SHORT);
 
         assertThat(campaigns(beats)).isEmpty();
         assertThat(beats.only(Effect.Warn.class)).hasSize(1);
     }
 
     @Test
-    void handsOverAtMostOnceInTenTWhateverTheCause() {
+    void automaticTransfersAreAtLeastTenElectionTimeoutsApart() {
         Beats hung = beats.pass(T.multipliedBy(8), election -> {}, N2_WELL, N3_SHORT);
-        hung.pass(T.multipliedBy(11), pulses(END, 9, 9, 6), new Says(N2, END, 8, true, 0), N3_SHORT);
+        hung.pass(T.multipliedBy(11), healthProbes(END, 9, 9, 6), new Says(N2, END, 8, true, 0), N3_SHORT);
 
         long first = hung.when(TELL_N2).get(0);
         List<Long> second = hung.when(says(new Chosen(N2)));
@@ -296,14 +296,14 @@ final class TransferCoordinatorTest {
 
     @Test
     void aPauseOfTheWholeProcessIsNoStall() {
-        beats.pass(T, pulses(END, 8, 8, 8), N2_WELL, N3_SHORT);
+        beats.pass(T, healthProbes(END, 8, 8, 8), N2_WELL, N3_SHORT);
         rig.passes(T.multipliedBy(10));
         rig.election.wake(rig.now);
         rig.receives(N2, N2_WELL.reply(1, 10));
         rig.receives(N3, N3_SHORT.reply(1, 10));
         rig.election.drained(rig.now);
 
-        Beats after = new Beats(rig).pass(T.multipliedBy(2), pulses(END, 8, 8, 8), N2_WELL, N3_SHORT);
+        Beats after = new Beats(rig).pass(T.multipliedBy(2), healthProbes(END, 8, 8, 8), N2_WELL, N3_SHORT);
 
         assertThat(rig.role()).isEqualTo(Role.LEADER);
         assertThat(campaigns(after)).isEmpty();
@@ -311,10 +311,10 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void whatWaitedUnderNoLeaderIsNotHeldAgainstANewOne() {
+    void newLeaderDoesNotCountACommitStallFromBeforeItsElection() {
         Rig other = Rig.following(THREE, 3, END);
         for (int round = 2; round <= 9; round++) {
-            pulses(other, END, 5, 9, 5).accept(other.election);
+            healthProbes(other, END, 5, 9, 5).accept(other.election);
             other.passes(T.dividedBy(2));
             other.receives(N2, new Heartbeat(3, round));
         }
@@ -322,14 +322,14 @@ final class TransferCoordinatorTest {
         other.settle(other.receives(N2, new VoteReply(4, true)));
 
         Beats fresh = new Beats(other)
-                .pass(T.multipliedBy(3), pulses(other, END, 5, 9, 5), new Says(N2, SHORT, 5, true, 0), N3_SHORT);
+                .pass(T.multipliedBy(3), healthProbes(other, END, 5, 9, 5), new Says(N2, SHORT, 5, true, 0), N3_SHORT);
 
         assertThat(other.role()).isEqualTo(Role.LEADER);
         assertThat(campaigns(fresh)).isEmpty();
     }
 
     @Test
-    void followerWhoseDiskHangsSaysThatItIsIll() {
+    void followerWithAStalledDiskReportsUnhealthy() {
         Rig follower = Rig.following(THREE, 3, END);
         for (int round = 2; round <= 10; round++) {
             follower.election.logPulse(END, 5, true, 6, follower.now);
@@ -353,25 +353,25 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void higherPriorityTakesOverWhenItHasBeenLevelForTwoT() {
+    void higherPriorityVoterTakesOverOnceCaughtUpForTwoTimeouts() {
         Says prefers = new Says(N3, END, 9, true, 7);
         ElectionSettings five = new ElectionSettings(T, 5, OptionalInt.empty());
         Rig leader = Rig.leading(THREE, five);
 
-        Beats passed = new Beats(leader).pass(T.multipliedBy(5), pulses(leader, END, 9, 9, 9), N2_WELL, prefers);
+        Beats passed = new Beats(leader).pass(T.multipliedBy(5), healthProbes(leader, END, 9, 9, 9), N2_WELL, prefers);
 
         assertThat(passed.only(Effect.HandOver.class)).containsExactly(says(new Chosen(N3)));
         assertThat(passed.when(says(new Chosen(N3))).get(0)).isBetween(20L, 41L);
     }
 
     @Test
-    void equalOrLowerPriorityMovesNothing() {
+    void equalOrLowerPriorityCausesNoTransfer() {
         Rig leader = Rig.leading(THREE, new ElectionSettings(T, 5, OptionalInt.empty()));
 
         Beats passed = new Beats(leader)
                 .pass(
                         T.multipliedBy(30),
-                        pulses(leader, END, 9, 9, 9),
+                        healthProbes(leader, END, 9, 9, 9),
                         new Says(N2, END, 9, true, 5),
                         new Says(N3, END, 9, true, 4));
 
@@ -397,14 +397,14 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void higherPriorityThatIsIllOrBehindMovesNothing() {
+    void unhealthyOrLaggingVoterWithAHigherPriorityCausesNoTransfer() {
         beats.pass(T.multipliedBy(30), well(), new Says(N2, END, 9, false, 7), new Says(N3, SHORT, 5, true, 7));
 
         assertThat(beats.only(Effect.HandOver.class)).isEmpty();
     }
 
     @Test
-    void breakInBeingLevelStartsTheTwoTAnew() {
+    void unhealthyReplyRestartsTheWaitBeforeAPriorityTransfer() {
         Says level = new Says(N2, END, 9, true, 7);
         Says ill = new Says(N2, END, 9, false, 7);
         beats.pass(T.multipliedBy(2), well(), level, N3_SHORT);
@@ -417,7 +417,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void pausesDoubleWhenTheHigherPriorityDoesNotTakeOver() {
+    void backoffDoublesAfterEachFailedPriorityTransfer() {
         Says level = new Says(N2, END, 9, true, 7);
         for (int beat = 0; beat < 1_000; beat++) {
             int before = beats.only(Effect.HandOver.class).size();
@@ -435,7 +435,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void pauseOfTheHigherPriorityKeepsNoLeaderFromResigning() {
+    void priorityBackoffDoesNotDelayTheTransferOfAStalledLeader() {
         Says level = new Says(N2, END, 9, true, 7);
         for (int beat = 0; beat < 200; beat++) {
             int before = beats.only(Effect.HandOver.class).size();
@@ -453,7 +453,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void leaderThatIsStoppedHandsOverFirst() {
+    void stoppingLeaderTransfersLeadershipFirst() {
         beats.pass(T, well(), N2_WELL, N3_SHORT);
 
         List<Effect> asked = rig.election.retire(rig.now);
@@ -466,7 +466,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void leaderThatIsStoppedTriesAgainWhenLogGaveUp() {
+    void stoppingLeaderRetriesAnAbortedTransfer() {
         beats.pass(T, well(), N2_WELL, N3_SHORT);
         rig.election.retire(rig.now);
         step(new GivenUp());
@@ -492,7 +492,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void whoIsBeingStoppedSaysThatNobodyShouldChooseIt() {
+    void stoppingFollowerReportsUnhealthySoThatItIsNotChosen() {
         Rig follower = Rig.following(THREE, 3, END);
         List<Effect> before = follower.settle(follower.receives(N2, new Heartbeat(3, 2)));
         follower.election.retire(follower.now);
@@ -505,7 +505,7 @@ final class TransferCoordinatorTest {
 
     /** The request carries the latest round that the target answered, from which it can tell the request's age. */
     @Test
-    void whoIsToldToCampaignIsToldWhichRoundItAnswered() {
+    void campaignNowCarriesTheLatestRoundThatTheTargetAnswered() {
         beats.pass(T, well(), N2_WELL);
         step(new Wanted("n2"));
         List<Effect> first = rig.election.handOver(1, new Level(N2), rig.now);
@@ -520,7 +520,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void whoIsBeingStoppedStandsForElectionNoMore() {
+    void stoppingFollowerNeverCampaigns() {
         Rig follower = Rig.following(THREE, 3, END);
 
         List<Effect> asked = follower.election.retire(follower.now);
@@ -534,7 +534,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void campaignOnOrderAsksNoPreVoteAndIsNotRefusedForTheSakeOfTheLeader() {
+    void campaignNowSkipsPreVoteAndMarksTheVoteRequestAsATransfer() {
         Rig follower = Rig.of(THREE, new Ballot(3, null), END);
         follower.settle(follower.receives(N2, new Heartbeat(3, 1)));
 

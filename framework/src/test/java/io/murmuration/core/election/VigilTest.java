@@ -16,7 +16,7 @@ final class VigilTest {
     private final Vigil vigil = new Vigil(T);
 
     @Test
-    void tellsEachGroupOnceThatANodeFellSilentAndSinceWhen() {
+    void notifiesEachGroupOnceOfASilentNodeWithItsLastContactTime() {
         vigil.rely("g1", List.of("n2", "n3"), 0);
         vigil.rely("g2", List.of("n2"), 0);
         assertThat(vigil.heard(LIFE, 10)).isEmpty();
@@ -30,7 +30,7 @@ final class VigilTest {
     }
 
     @Test
-    void aNodeThatIsHeardIsNotSilentUnlessItWasRestarted() {
+    void nodeInContactIsReportedSilentOnlyAfterARestart() {
         vigil.rely("g1", List.of("n2"), 0);
         for (long now = 0; now < 10 * T; now += T / 2) {
             assertThat(vigil.heard(LIFE, now)).isEmpty();
@@ -41,7 +41,7 @@ final class VigilTest {
     }
 
     @Test
-    void whoIsAwakeIsToldNothing() {
+    void groupThatHasWokenGetsNoSilenceNotification() {
         vigil.rely("g1", List.of("n2"), 0);
         vigil.rely("g1", List.of(), 1);
 
@@ -50,7 +50,7 @@ final class VigilTest {
     }
 
     @Test
-    void onlyTheGroupThatLeftItsNodeIsTold() {
+    void groupStopOnAPeerNotifiesOnlyThatGroup() {
         vigil.rely("g1", List.of("n2"), 0);
         vigil.rely("g2", List.of("n2"), 0);
 
@@ -62,7 +62,7 @@ final class VigilTest {
 
     /** The node-down notification does not queue behind the group's own messages. */
     @Test
-    void whoFallsAsleepBehindTheWordOfTheEndIsToldAtOnce() {
+    void groupThatQuiescesAfterItsPeerStoppedIsNotifiedAtOnce() {
         vigil.left("n2", "g1", 5);
 
         assertThat(vigil.rely("g1", List.of("n2", "n3"), 6)).containsExactly(new Vigil.Silent("g1", "n2", 6));
@@ -75,7 +75,7 @@ final class VigilTest {
     }
 
     @Test
-    void whoeverAGroupReliedOnIsToBeToldOfItsEnd() {
+    void stoppedGroupNotifiesTheNodesThatItMonitored() {
         vigil.rely("g1", List.of("n2", "n3"), 0);
         vigil.rely("g2", List.of("n3"), 0);
 
@@ -84,14 +84,14 @@ final class VigilTest {
     }
 
     @Test
-    void whoMayRelyOnThisNodeIsToldOfTheEndOfAGroup() {
+    void stoppedGroupNotifiesTheNodesThatMayBeMonitoringIt() {
         vigil.heard(LIFE, 0);
 
         assertThat(vigil.ended("g1")).containsExactly("n2");
     }
 
     @Test
-    void aNodeThatRestartsBeforeItIsHeardAgainIsNotTakenForAwake() {
+    void restartIsDetectedFromAContactBeforeMonitoringBegan() {
         vigil.heard(LIFE, 0);
         vigil.rely("g1", List.of("n2"), 1);
 
@@ -99,7 +99,7 @@ final class VigilTest {
     }
 
     @Test
-    void aNodeThatIsReliedOnAnewStartsAnew() {
+    void monitoringANodeAgainRestartsItsSilenceTimer() {
         vigil.rely("g1", List.of("n2"), 0);
         assertThat(vigil.look(T)).hasSize(1);
 

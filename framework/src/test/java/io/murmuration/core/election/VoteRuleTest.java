@@ -27,13 +27,13 @@ final class VoteRuleTest {
 
     @ParameterizedTest(name = "ballot of term 7, request of term {0}: {1}")
     @CsvSource({"6, false", "7, true", "8, false"})
-    void grantsOnlyInTheTermOfTheBallot(long term, boolean granted) {
+    void grantsOnlyInItsCurrentTerm(long term, boolean granted) {
         assertThat(VoteRule.grants(new Ballot(7, null), term, Rig.N2, EntryId.NONE, EntryId.NONE))
                 .isEqualTo(granted);
     }
 
     @Test
-    void grantsOneVotePerTermAndThatOneAgain() {
+    void grantsOneCandidatePerTermAndRepeatsThatVote() {
         Ballot cast = new Ballot(7, Rig.N2);
 
         assertThat(VoteRule.grants(cast, 7, Rig.N2, EntryId.NONE, EntryId.NONE)).isTrue();

@@ -25,7 +25,7 @@ final class VotingTest {
     private static final EntryId END = new EntryId(5, 3);
 
     @Test
-    void ballotThenFenceThenVoteThenReply() {
+    void voterPersistsTheTermThenFencesThenPersistsTheVoteThenReplies() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
 
         List<Effect> adopted = rig.receives(N2, new RequestVote(4, END, false));
@@ -48,7 +48,7 @@ final class VotingTest {
 
     /** With slow disks, a voter would otherwise campaign against the candidate that it has just voted for. */
     @Test
-    void waitsForItsCandidateFromWhenItsVoteIsDurable() {
+    void electionTimerRestartsWhenTheGrantedVoteIsDurable() {
         Rig rig = Rig.of(THREE, new Ballot(4, null), END);
         rig.answers(one(Effect.Fence.class, rig.receives(N2, new RequestVote(4, END, false))));
         rig.passes(Rig.T.multipliedBy(2));
@@ -60,7 +60,7 @@ final class VotingTest {
 
     /** Otherwise the candidate would move to the next term before it learns that it has won this one. */
     @Test
-    void preVoteIsToldBehindTheVoteThatIsBeingWritten() {
+    void preVoteReplyWaitsForTheVoteThatIsBeingPersisted() {
         Rig rig = Rig.of(THREE, new Ballot(4, null), END);
         rig.answers(one(Effect.Fence.class, rig.receives(N2, new RequestVote(4, END, false))));
 
@@ -73,7 +73,7 @@ final class VotingTest {
     }
 
     @Test
-    void decidesOnThePositionInFencedNotOnAnEarlierOne() {
+    void voterComparesLogsByThePositionReportedAtTheFence() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         List<Effect> adopted = rig.receives(N2, new RequestVote(4, END, false));
         List<Effect> fences =
@@ -86,7 +86,7 @@ final class VotingTest {
     }
 
     @Test
-    void asksTheFenceAnewForEachVoteAlsoWithinATerm() {
+    void voterFencesTheLogForEachVoteRequestEvenWithinATerm() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         List<Effect> refused = rig.receivesAndSettles(N2, new RequestVote(4, EntryId.NONE, false));
         assertThat(said(refused)).containsExactly(new VoteReply(4, false));
@@ -113,7 +113,7 @@ final class VotingTest {
     }
 
     @Test
-    void higherCandidateOvertakesOneThatWaitsForTheFence() {
+    void candidateOfAHigherTermSupersedesOneThatAwaitsTheFence() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         List<Effect> first = rig.receives(N2, new RequestVote(4, END, false));
         List<Effect> fences =
@@ -129,7 +129,7 @@ final class VotingTest {
     }
 
     @Test
-    void ballotInMemoryChangesWhenDecidedNotWhenDurable() {
+    void voteThatIsNotYetDurableAlreadyExcludesOtherCandidates() {
         Rig rig = Rig.of(THREE, new Ballot(4, null), END);
         List<Effect> asked = rig.receives(N2, new RequestVote(4, END, false));
         List<Effect> vote = rig.answers(one(Effect.Fence.class, asked));
@@ -153,7 +153,7 @@ final class VotingTest {
     }
 
     @Test
-    void refusalTellsATermOnlyOnceItIsDurable() {
+    void rejectionCarriesANewTermOnlyOnceItIsDurable() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         List<Effect> adopted = rig.election.termSeen(6, rig.now);
 
@@ -164,7 +164,7 @@ final class VotingTest {
     }
 
     @Test
-    void leaderHeardWithinTMakesVotesAndPreVotesRefusedWithoutAdoption() {
+    void followerWithALiveLeaderRejectsVotesAndPreVotesAndKeepsItsTerm() {
         Rig rig = Rig.following(THREE, 3, END);
         rig.passes(Rig.T.minusMillis(1));
         long wakeAt = rig.election.wakeAt();
@@ -179,7 +179,7 @@ final class VotingTest {
     }
 
     @Test
-    void leaderSilentForTNoLongerMakesVotesRefused() {
+    void followerGrantsVotesOnceTheLeaderIsSilentForAnElectionTimeout() {
         Rig rig = Rig.following(THREE, 3, END);
         rig.passes(Rig.T);
 
@@ -198,7 +198,7 @@ final class VotingTest {
     }
 
     @Test
-    void leaderHeardWhileTheFenceIsUnderWayStillMakesTheVoteRefused() {
+    void heartbeatWhileTheFenceIsInFlightStillRejectsTheVote() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         List<Effect> vote = rig.receives(N3, new RequestVote(3, END, false));
         List<Effect> preVote = rig.receives(N3, new PreVote(4, END));
@@ -210,7 +210,7 @@ final class VotingTest {
     }
 
     @Test
-    void leaderCountsAsHearingItself() {
+    void leaderRejectsVotesAndPreVotesOfAHigherTerm() {
         Rig rig = Rig.leading(THREE);
         rig.passes(Rig.T.multipliedBy(3));
 
@@ -239,7 +239,7 @@ final class VotingTest {
     }
 
     @Test
-    void preVoteBehindAnAdoptionIsJudgedAnewInTheNewTerm() {
+    void pendingPreVoteIsReevaluatedAfterATermChange() {
         Rig rig = Rig.of(THREE, new Ballot(3, null), END);
         rig.receives(N2, new PreVote(4, END));
         rig.receives(N3, new PreVote(8, END));
@@ -294,7 +294,7 @@ final class VotingTest {
     }
 
     @Test
-    void requestIsJudgedByTermAloneWhoeverAsks() {
+    void voteIsGrantedWithoutCheckingMembership() {
         Rig rig = Rig.of(Members.voting(List.of(N2, N3)), new Ballot(3, null), END);
 
         List<Effect> vote = rig.receivesAndSettles(Rig.N5, new RequestVote(4, END, false));
@@ -303,7 +303,7 @@ final class VotingTest {
     }
 
     @Test
-    void restartedVoterGrantsNothingAndAdoptsNothingForT() {
+    void restartedVoterRejectsVotesAndKeepsItsTermForOneElectionTimeout() {
         Rig rig = Rig.restarted(THREE, new Ballot(3, N2), END);
         rig.passes(Rig.T.minusNanos(1));
 
@@ -318,7 +318,7 @@ final class VotingTest {
     }
 
     @Test
-    void restartedVoterGrantsAgainAfterT() {
+    void restartedVoterGrantsVotesAgainAfterOneElectionTimeout() {
         Rig rig = Rig.restarted(THREE, new Ballot(3, N2), END);
         rig.passes(Rig.T);
 
@@ -328,7 +328,7 @@ final class VotingTest {
     }
 
     @Test
-    void nodeWithoutAPastNeedsNoGraceAndTheOnlyVoterDoes() {
+    void restartGracePeriodSkipsAFreshNodeButAppliesToASoleVoter() {
         Rig fresh = Rig.restarted(THREE, Ballot.NONE, EntryId.NONE);
         Rig only = Rig.restarted(Members.voting(List.of(Rig.N1)), new Ballot(3, null), END);
 

@@ -36,7 +36,7 @@ final class ActivatedLogs {
                 new LogSettings(Logs.T, 64 << 20, 0, false, command -> true, Set.of(), capabilities),
                 new Recovered(
                         peer(self).incarnation(),
-                        Logs.LIFE,
+                        Logs.GATEWAY_ID,
                         Ballot.NONE,
                         base,
                         THREE.bare(),

@@ -43,7 +43,7 @@ class AppendRuleTest {
     }
 
     @Test
-    void lacksNothingOfAStaleOrShortMessage() {
+    void staleOrShortAppendContainsNoNewEntry() {
         assertThat(AppendRule.firstLacking(tail, 5, List.of())).isZero();
         assertThat(AppendRule.firstLacking(tail, 5, entries(4, 1, 2))).isEqualTo(2);
         assertThat(AppendRule.firstLacking(tail, 5, entries(2, 1, 1, 1))).isEqualTo(3);

@@ -26,7 +26,7 @@ class ApplyWindowTest {
     }
 
     @Test
-    void feedsOnlyWhatIsCommitted() {
+    void deliversOnlyCommittedEntries() {
         LogTail tail = Logs.tail(EntryId.NONE, Logs.entries(1, 1, 1, 1));
         applyWindow.machineReady(0);
 
@@ -48,7 +48,7 @@ class ApplyWindowTest {
     }
 
     @Test
-    void feedsAllInOrderWithoutAGap() {
+    void deliversAllEntriesInOrderWithoutAGap() {
         LogTail tail = Logs.tail(EntryId.NONE, large(200, 60 << 10));
         applyWindow.machineReady(0);
         List<Entry> all = new ArrayList<>();
@@ -62,7 +62,7 @@ class ApplyWindowTest {
     }
 
     @Test
-    void refusesAMachineThatAppliedWhatItWasNotFed() {
+    void refusesAnAppliedIndexThatIsAheadOfDeliveryOrDecreases() {
         LogTail tail = Logs.tail(EntryId.NONE, Logs.entries(1, 1, 1));
         applyWindow.machineReady(0);
         applyWindow.next(tail, 1);

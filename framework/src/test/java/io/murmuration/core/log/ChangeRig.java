@@ -1,17 +1,17 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.Ballot;
-import io.murmuration.core.model.ClientRpc.Ruled;
+import io.murmuration.core.model.ClientRpc.ControlReply;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Payload.MembersSet;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.core.model.Ruling;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class ChangeRig {
     private final Map<String, Long> sequences = new HashMap<>();
 
     private ChangeRig(LogSettings settings, Members members, List<Entry> recovered) {
-        Recovered read = new Recovered(L.incarnation(), Logs.LIFE, Ballot.NONE, EntryId.NONE, members, recovered);
+        Recovered read = new Recovered(L.incarnation(), Logs.GATEWAY_ID, Ballot.NONE, EntryId.NONE, members, recovered);
         log = new ReplicatedLog(L, settings, read);
         log.machineReady(0);
     }
@@ -81,24 +81,24 @@ final class ChangeRig {
     }
 
     /** Submits an admin request, confirms it when the leader asks, and returns the latest reply. */
-    Ruling orders(Order order) {
-        return repeats(++orders, order);
+    AdminResponse orders(AdminRequest adminRequest) {
+        return repeats(++orders, adminRequest);
     }
 
-    Ruling repeats(long id, Order order) {
-        int before = rulings().size();
-        perform(Logs.ordered(log, id, order, moment()));
-        List<Ruling> all = rulings();
+    AdminResponse repeats(long id, AdminRequest adminRequest) {
+        int before = responses().size();
+        perform(Logs.ordered(log, id, adminRequest, moment()));
+        List<AdminResponse> all = responses();
         if (all.size() == before) {
             throw new AssertionError("The order was not answered.");
         }
         return all.get(all.size() - 1);
     }
 
-    List<Ruling> rulings() {
+    List<AdminResponse> responses() {
         return Logs.answers(effects).stream()
-                .filter(Ruled.class::isInstance)
-                .map(answer -> ((Ruled) answer).ruling())
+                .filter(ControlReply.class::isInstance)
+                .map(answer -> ((ControlReply) answer).response())
                 .toList();
     }
 

@@ -5,13 +5,13 @@ import static io.murmuration.core.log.Logs.id;
 import static io.murmuration.core.log.Logs.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.LogRpc;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Payload;
-import io.murmuration.core.model.Ruling;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,10 +24,10 @@ class DeletionTest {
     void aGroupEndsWhenItsDeletionIsCommittedAndLogsNothingAfterIt() {
         ReplicatedLog log = ActivatedLogs.leader();
 
-        List<Effect> ordered = Logs.ordered(log, 1, new Order.DeleteGroup(), AT);
+        List<Effect> ordered = Logs.ordered(log, 1, new AdminRequest.DeleteGroup(), AT);
         log.propose(Logs.GATEWAY, Logs.propose(1, 8, 1), AT);
         log.flush(0);
-        Logs.ordered(log, 2, new Order.RemoveMembers(List.of("x")), AT);
+        Logs.ordered(log, 2, new AdminRequest.RemoveMembers(List.of("x")), AT);
         List<Effect> durable = log.written(2, 0);
         List<Effect> committed = log.receive(peer("f"), new LogRpc.Matched(1, 2, 2), 0);
 
@@ -59,9 +59,9 @@ class DeletionTest {
     void isDeclinedBeforeTheActivation() {
         ReplicatedLog log = Logs.leader(1, List.of(), new ArrayList<>());
 
-        ClientRpc answer =
-                Logs.answers(Logs.ordered(log, 1, new Order.DeleteGroup(), AT)).get(0);
+        ClientRpc answer = Logs.answers(Logs.ordered(log, 1, new AdminRequest.DeleteGroup(), AT))
+                .get(0);
 
-        assertThat(((ClientRpc.Ruled) answer).ruling()).isInstanceOf(Ruling.Declined.class);
+        assertThat(((ClientRpc.ControlReply) answer).response()).isInstanceOf(AdminResponse.Declined.class);
     }
 }

@@ -6,6 +6,7 @@ import static io.murmuration.core.log.Logs.peer;
 import static io.murmuration.core.log.Logs.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -15,7 +16,6 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Recovered;
 import java.util.List;
@@ -43,7 +43,7 @@ class DryRunGateTest {
                 peer("l"),
                 new LogSettings(
                         Logs.T, 64 << 20, 0, false, command -> command.bytes().length != 13, Set.of(), capabilities),
-                new Recovered(peer("l").incarnation(), Logs.LIFE, Ballot.NONE, EntryId.NONE, members, List.of()));
+                new Recovered(peer("l").incarnation(), Logs.GATEWAY_ID, Ballot.NONE, EntryId.NONE, members, List.of()));
         log.machineReady(0);
         log.fence(1, 1, 0);
         log.lead(1, AT);
@@ -52,8 +52,8 @@ class DryRunGateTest {
         return log;
     }
 
-    private DryRun proposed(long... serials) {
-        log.propose(Logs.GATEWAY, propose(1, 8, serials), AT);
+    private DryRun proposed(long... sequences) {
+        log.propose(Logs.GATEWAY, propose(1, 8, sequences), AT);
         return one(log.flush(0), Effect.RunDry.class).request();
     }
 
@@ -79,7 +79,7 @@ class DryRunGateTest {
     void aConfigurationEntryInvalidatesTheDryRun() {
         DryRun request = proposed(1);
 
-        Logs.ordered(log, 1, new Order.RemoveMembers(List.of("x")), AT);
+        Logs.ordered(log, 1, new AdminRequest.RemoveMembers(List.of("x")), AT);
         assertThat(log.entry(2).payload()).isInstanceOf(Payload.MembersSet.class);
         log.dryRunEnded(request.result(1, Map.of()), 0);
 
@@ -93,18 +93,22 @@ class DryRunGateTest {
     void abandonedCommandsAreDroppedUnlessADryRunHasIncludedThem() {
         DryRun request = proposed(1);
 
-        for (long serial = 2; serial <= 3; serial++) {
+        for (long sequence = 2; sequence <= 3; sequence++) {
             log.propose(
                     Logs.GATEWAY,
                     new ClientRpc.Propose(
-                            Logs.LIFE, serial, 1, serial, List.of(new ClientRpc.Proposal(serial, Logs.command(8)))),
+                            Logs.GATEWAY_ID,
+                            sequence,
+                            1,
+                            sequence,
+                            List.of(new ClientRpc.Proposal(sequence, Logs.command(8)))),
                     AT);
         }
         List<Effect> effects = log.dryRunEnded(request.result(1, Map.of()), 0);
 
         assertThat(log.entry(2)).isEqualTo(request.entries().get(0));
         assertThat(one(effects, Effect.RunDry.class).request().entries())
-                .extracting(entry -> ((Payload.Proposed) entry.payload()).serial())
+                .extracting(entry -> ((Payload.Proposed) entry.payload()).sequence())
                 .containsExactly(3L);
     }
 
@@ -127,7 +131,7 @@ class DryRunGateTest {
 
     @Test
     void returnsAResultThatCannotBeDecodedAndIgnoresAnotherTerm() {
-        Payload unknown = new Payload.EffectCompleted("k", Logs.LIFE, Logs.command(13));
+        Payload unknown = new Payload.EffectCompleted("k", Logs.GATEWAY_ID, Logs.command(13));
 
         assertThat(log.proposeOwn(2, List.of(new Payload.Tick()), AT)).isEmpty();
         List<Effect> effects = log.proposeOwn(1, List.of(unknown, new Payload.Tick()), AT);

@@ -16,7 +16,7 @@ class DurabilityTrackerTest {
     }
 
     @Test
-    void oneAnswerCoversAllWritesBefore() {
+    void completedWriteMakesAllEarlierWritesDurable() {
         durability.begin(5, 6, 0);
         durability.begin(7, 9, 0);
         long third = durability.begin(10, 10, 0);
@@ -40,7 +40,7 @@ class DurabilityTrackerTest {
     }
 
     @Test
-    void aReplacementOfDurableEntriesTakesThemBack() {
+    void overwritingDurableEntriesLowersTheDurableIndex() {
         long write = durability.begin(3, 3, 0);
 
         assertThat(durability.durable()).isEqualTo(2);
@@ -73,7 +73,7 @@ class DurabilityTrackerTest {
     }
 
     @Test
-    void givesTheStoreItsTimeAnewAfterThisProcessStoodStill() {
+    void writeTimeoutRestartsAfterAProcessPause() {
         durability.begin(5, 5, 0);
         long late = DurabilityTracker.WRITE_TIMEOUT_NANOS + 2_000_000_000L;
 

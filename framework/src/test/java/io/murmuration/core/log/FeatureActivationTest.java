@@ -49,7 +49,8 @@ class FeatureActivationTest {
         ReplicatedLog log = new ReplicatedLog(
                 peer(self),
                 new LogSettings(Logs.T, 64 << 20, 0, false, command -> true, Set.of("Join"), capabilities),
-                new Recovered(peer(self).incarnation(), Logs.LIFE, Ballot.NONE, EntryId.NONE, members, List.of()));
+                new Recovered(
+                        peer(self).incarnation(), Logs.GATEWAY_ID, Ballot.NONE, EntryId.NONE, members, List.of()));
         log.machineReady(0);
         log.fence(TERM, 1, 0);
         return log;
@@ -79,7 +80,7 @@ class FeatureActivationTest {
 
     private static List<Refusal> refusals(ReplicatedLog log, Encoded command, long now) {
         ClientRpc.Propose message =
-                new ClientRpc.Propose(Logs.LIFE, 1, 1, 1, List.of(new ClientRpc.Proposal(1, command)));
+                new ClientRpc.Propose(Logs.GATEWAY_ID, 1, 1, 1, List.of(new ClientRpc.Proposal(1, command)));
         return answers(log.propose(Logs.GATEWAY, message, new Moment(now, 1_000))).stream()
                 .map(answer -> ((Refused) answer).refusal())
                 .toList();

@@ -144,7 +144,8 @@ class ForkCheckTest {
     @Test
     void aFormerMemberLearnsOfItsRemovalOrOfAFork() {
         Lineage lineage = new Lineage(List.of(FIRST, SECOND, new Epoch(3, 33, id(4, 2))));
-        FoundingRpc.Leads leads = new FoundingRpc.Leads(Logs.LIFE, Logs.members("l", "x"), id(9, 3), lineage);
+        FoundingRpc.LeaderAnnouncement leads =
+                new FoundingRpc.LeaderAnnouncement(Logs.GATEWAY_ID, Logs.members("l", "x"), id(9, 3), lineage);
         ReplicatedLog removed = follower(2, 4);
 
         removed.members().described(peer("l"), leads);
@@ -156,17 +157,17 @@ class ForkCheckTest {
     }
 
     @Test
-    void onlyALeaderThatAQuorumFollowsDescribesItsGroup() {
+    void leaderDescribesItsGroupOnlyWhileItHearsFromAQuorum() {
         ReplicatedLog log = ActivatedLogs.leader();
 
-        assertThat(one(log.members().describe(peer("n9"), Logs.LIFE, 0), Effect.Describe.class)
+        assertThat(one(log.members().describe(peer("n9"), Logs.GATEWAY_ID, 0), Effect.Describe.class)
                         .message()
                         .commit())
                 .isEqualTo(id(1, 1));
-        assertThat(log.members().describe(peer("x"), Logs.LIFE, 0))
+        assertThat(log.members().describe(peer("x"), Logs.GATEWAY_ID, 0))
                 .as("to a member")
                 .isEmpty();
-        assertThat(log.members().describe(peer("n9"), Logs.LIFE, 10 * ActivatedLogs.T))
+        assertThat(log.members().describe(peer("n9"), Logs.GATEWAY_ID, 10 * ActivatedLogs.T))
                 .isEmpty();
     }
 }

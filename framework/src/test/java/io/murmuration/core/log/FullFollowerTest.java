@@ -30,7 +30,7 @@ final class FullFollowerTest {
     private static ReplicatedLog log(String self, long logBytesMax, List<Entry> entries) {
         Recovered read = new Recovered(
                 peer(self).incarnation(),
-                Logs.LIFE,
+                Logs.GATEWAY_ID,
                 new Ballot(1, null),
                 EntryId.NONE,
                 members("a", "b", "l"),

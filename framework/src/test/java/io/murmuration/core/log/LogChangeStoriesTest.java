@@ -5,15 +5,15 @@ import static io.murmuration.core.log.Logs.members;
 import static io.murmuration.core.log.Logs.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.model.AdminRequest.RemoveMembers;
+import io.murmuration.core.model.AdminRequest.ReplaceMember;
+import io.murmuration.core.model.AdminRequest.SetMembers;
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order.RemoveMembers;
-import io.murmuration.core.model.Order.ReplaceMember;
-import io.murmuration.core.model.Order.SetMembers;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Ruling;
 import io.murmuration.core.model.SnapshotRpc;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +32,7 @@ class LogChangeStoriesTest {
 
     /** An earlier leader added it automatically, so no client repeats the request. */
     @Test
-    void aReplacementThatNobodyOrderedGoesOnUnderTheNextLeader() {
+    void newLeaderResumesAnAutomaticReplacementOfALostDisk() {
         LogSettings automatic = new LogSettings(Logs.T, 64 << 20, 1 << 20, true);
         ChangeRig rig = ChangeRig.fresh(automatic, THREE, ChangeRig.left(learning(WIPED)));
         ChangeRig manual = ChangeRig.fresh(Logs.settings(), THREE, ChangeRig.left(learning(WIPED)));
@@ -56,7 +56,7 @@ class LogChangeStoriesTest {
     }
 
     @Test
-    void nobodyIsReplacedUnorderedWhoseOldDiskAnswers() {
+    void voterIsNotReplacedAutomaticallyWhileItsOldIncarnationAnswers() {
         LogSettings automatic = new LogSettings(Logs.T, 64 << 20, 1 << 20, true);
         ChangeRig rig = ChangeRig.fresh(automatic, THREE, ChangeRig.left(learning(WIPED)));
 
@@ -70,7 +70,7 @@ class LogChangeStoriesTest {
 
     /** Two new members must be caught up at the same time, because the joint configuration waits for both. */
     @Test
-    void whoHasFallenBehindIsNoLongerCaughtUp() {
+    void promotionWaitsUntilAllLearnersAreCaughtUpAtTheSameTime() {
         ChangeRig rig = ChangeRig.leading(members("l"));
         rig.orders(new SetMembers(List.of("c", "d")));
         rig.met(peer("c"));
@@ -91,7 +91,7 @@ class LogChangeStoriesTest {
 
     /** The request to replace it arrived while it was alive and leading, so its name resolves to itself. */
     @Test
-    void aLeaderNeverSpeaksToItsOwnName() {
+    void leaderSendsNothingToAnotherIncarnationOfItsOwnNode() {
         Peer other = new Peer("l", new UUID(8, 8));
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, ChangeRig.left(learning(other)));
 
@@ -103,7 +103,7 @@ class LogChangeStoriesTest {
 
     /** "Overloaded" must not persist because of a member that was removed for being slow. */
     @Test
-    void whoIsRemovedPinsNothing() {
+    void removedMemberDoesNotBlockLogCompaction() {
         ChangeRig rig = ChangeRig.leading(new LogSettings(Logs.T, 64 << 20, 0, false), THREE);
         rig.perform(rig.log.pulled(peer("b"), 1, rig.now));
         rig.orders(new RemoveMembers(List.of("b")));
@@ -121,7 +121,7 @@ class LogChangeStoriesTest {
 
     /** A node removed early knows only nodes that were removed later, so each redirects to the voters that it knows. */
     @Test
-    void whoBelongsNoMoreNamesOneVoterAfterTheOther() {
+    void removedNodeRedirectsClientsToEachKnownVoterInTurn() {
         ReplicatedLog removed = Logs.closed("x", members("a", "b"), List.of());
         removed.fence(7, 1, 0);
         ReplicatedLog voter = Logs.closed("a", members("a", "b"), List.of());
@@ -138,7 +138,7 @@ class LogChangeStoriesTest {
 
     /** That node may be gone, and a removed node is not told who leads now. */
     @Test
-    void whoBelongsNoMoreDoesNotInsistOnItsLastLeader() {
+    void removedNodeDoesNotRedirectClientsToItsLastLeader() {
         ReplicatedLog removed = Logs.closed("x", members("a", "b"), List.of());
         removed.fence(7, 1, 0);
         removed.follow(7, "l");
@@ -147,14 +147,14 @@ class LogChangeStoriesTest {
     }
 
     private static String hint(ReplicatedLog log, long id) {
-        List<ClientRpc> answers = answers(log.readIndex(Logs.GATEWAY, new ClientRpc.ReadIndex(Logs.LIFE, id), 0));
+        List<ClientRpc> answers = answers(log.readIndex(Logs.GATEWAY, new ClientRpc.ReadIndex(Logs.GATEWAY_ID, id), 0));
         String leader = ((ClientRpc.ReadRefused) answers.get(0)).leader();
         return leader == null ? "nobody" : leader;
     }
 
     /** "Replace b" was requested too early: its old disk returns and a dies, so the group needs b. */
     @Test
-    void aVoterWhoseDiskComesBackCountsWhileItsSuccessorLearns() {
+    void oldIncarnationCountsTowardsCommitWhileItsReplacementIsALearner() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(new ReplaceMember("b"));
         rig.met(WIPED);
@@ -167,7 +167,7 @@ class LogChangeStoriesTest {
     }
 
     @Test
-    void aVoterWhoseDiskComesBackIsFedByANewLeaderToo() {
+    void newLeaderReplicatesToTheOldIncarnationOfAVoterBeingReplaced() {
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, ChangeRig.left(learning(WIPED)));
         ChangeRig settled = ChangeRig.fresh(Logs.settings(), learning(WIPED), List.of());
 
@@ -180,7 +180,7 @@ class LogChangeStoriesTest {
 
     /** Both incarnations share one name, so a message reaches whichever is running. */
     @Test
-    void whatOneLifeIsToldIsNotAnsweredByTheOther() {
+    void replyToAnAppendThatWasMeantForAnotherIncarnationIsIgnored() {
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, ChangeRig.left(learning(WIPED)));
         List<Long> numbers = Logs.sent(rig.effects, "b", LogRpc.AppendEntries.class).stream()
                 .map(LogRpc.AppendEntries::sequence)
@@ -202,23 +202,23 @@ class LogChangeStoriesTest {
 
     /** Three of five are left: a configuration with a majority of dead nodes would stall the group. */
     @Test
-    void aChangeWhoseVotersDoNotAnswerIsDeclined() {
+    void changeIsDeclinedIfAMajorityOfTheNewVotersIsUnreachable() {
         ChangeRig rig = fiveOfWhomTwoAreSilent();
 
-        Ruling first = rig.orders(new RemoveMembers(List.of("a", "b")));
+        AdminResponse first = rig.orders(new RemoveMembers(List.of("a", "b")));
         rig.passes(Logs.T.multipliedBy(5), () -> rig.acks("a", "b"));
 
         assertThat(first)
-                .isEqualTo(
-                        new Ruling.Underway("Waiting for a majority of the new voters to answer; unreachable: c, d."));
+                .isEqualTo(new AdminResponse.InProgress(
+                        "Waiting for a majority of the new voters to answer; unreachable: c, d."));
         String why = "The new voters would be c, d, l, but these are unreachable: c, d. The group would have no quorum."
                 + " Start them or choose other nodes, then retry.";
-        assertThat(rig.rulings()).endsWith(new Ruling.Declined(why));
+        assertThat(rig.responses()).endsWith(new AdminResponse.Declined(why));
         assertThat(rig.history()).isEmpty();
     }
 
     @Test
-    void aChangeWhoseVotersAnswerAgainInTimeGoesOn() {
+    void changeProceedsIfAMajorityOfTheNewVotersAnswersInTime() {
         ChangeRig rig = fiveOfWhomTwoAreSilent();
         rig.orders(new RemoveMembers(List.of("a", "b")));
 
@@ -229,12 +229,12 @@ class LogChangeStoriesTest {
 
     /** A quiescent group sends no requests, and Election would have been notified of a node that is down. */
     @Test
-    void whoDozesCountsAsThere() {
+    void quiescentVotersCountAsReachableForAMembershipChange() {
         ChangeRig rig = ChangeRig.leading(members("a", "b", "l"));
         rig.perform(rig.log.doze(true, rig.now));
         rig.passes(Logs.T.multipliedBy(20), () -> {});
 
-        assertThat(rig.orders(new RemoveMembers(List.of("b")))).isNotInstanceOf(Ruling.Declined.class);
+        assertThat(rig.orders(new RemoveMembers(List.of("b")))).isNotInstanceOf(AdminResponse.Declined.class);
         assertThat(rig.history()).isNotEmpty();
         assertThat(rig.effects.stream().filter(Effect.LogPulse.class::isInstance))
                 .as("Election is told that something goes on")
@@ -242,7 +242,7 @@ class LogChangeStoriesTest {
     }
 
     @Test
-    void theDeadAreRemovedAsLongAsTheLivingDecide() {
+    void deadVotersCanBeRemovedWhileAMajorityIsAlive() {
         ChangeRig rig = fiveOfWhomTwoAreSilent();
 
         rig.orders(new RemoveMembers(List.of("c", "d")));
@@ -250,7 +250,7 @@ class LogChangeStoriesTest {
         rig.acks("a", "b");
 
         assertThat(rig.inForce()).isEqualTo(THREE);
-        assertThat(rig.rulings()).endsWith(new Ruling.Settled(THREE));
+        assertThat(rig.responses()).endsWith(new AdminResponse.Completed(THREE));
     }
 
     private static ChangeRig fiveOfWhomTwoAreSilent() {

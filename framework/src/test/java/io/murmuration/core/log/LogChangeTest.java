@@ -8,23 +8,23 @@ import static io.murmuration.core.log.Logs.peer;
 import static io.murmuration.core.log.Logs.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminRequest.AddMembers;
+import io.murmuration.core.model.AdminRequest.RemoveMembers;
+import io.murmuration.core.model.AdminRequest.ReplaceMember;
+import io.murmuration.core.model.AdminRequest.SetMembers;
+import io.murmuration.core.model.AdminResponse;
+import io.murmuration.core.model.AdminResponse.Completed;
+import io.murmuration.core.model.AdminResponse.Declined;
+import io.murmuration.core.model.AdminResponse.InProgress;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.LogRpc.AppendEntries;
 import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
-import io.murmuration.core.model.Order.AddMembers;
-import io.murmuration.core.model.Order.RemoveMembers;
-import io.murmuration.core.model.Order.ReplaceMember;
-import io.murmuration.core.model.Order.SetMembers;
 import io.murmuration.core.model.Payload.MembersSet;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Ruling;
-import io.murmuration.core.model.Ruling.Declined;
-import io.murmuration.core.model.Ruling.Settled;
-import io.murmuration.core.model.Ruling.Underway;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,10 +46,10 @@ class LogChangeTest {
 
     /** §6: "the new servers join the cluster as non-voting members", then joint consensus, then the new members. */
     @Test
-    void addsANodeAsLearnerThenByJointMembersThenFinally() {
+    void addsANodeAsLearnerThenThroughAJointConfigurationAsVoter() {
         ChangeRig rig = ChangeRig.leading(THREE);
 
-        Ruling first = rig.orders(ADD_C);
+        AdminResponse first = rig.orders(ADD_C);
         rig.met(peer("c"));
         rig.acks("a", "b");
         Members learning = rig.inForce();
@@ -57,16 +57,16 @@ class LogChangeTest {
         Members joint = rig.inForce();
         rig.acks("a", "c");
         Members last = rig.inForce();
-        boolean settledEarly = rig.rulings().stream().anyMatch(Settled.class::isInstance);
+        boolean settledEarly = rig.responses().stream().anyMatch(Completed.class::isInstance);
         rig.acks("a", "c");
 
-        assertThat(first).isInstanceOf(Underway.class);
+        assertThat(first).isInstanceOf(InProgress.class);
         assertThat(all(rig.effects, Effect.Identify.class)).containsExactly(new Effect.Identify("c"));
         assertThat(learning).isEqualTo(with(THREE, List.of(), "c"));
         assertThat(joint).isEqualTo(with(members("a", "b", "c", "l"), THREE.voters()));
         assertThat(last).isEqualTo(members("a", "b", "c", "l"));
         assertThat(settledEarly).isFalse();
-        assertThat(rig.rulings()).endsWith(new Settled(last));
+        assertThat(rig.responses()).endsWith(new Completed(last));
         assertThat(rig.log.members().change()).isNull();
     }
 
@@ -94,7 +94,7 @@ class LogChangeTest {
         assertThat(two).isEqualTo(members("a", "l"));
         assertThat(three).isEqualTo(THREE);
         assertThat(rig.inForce()).isEqualTo(members("l"));
-        assertThat(rig.rulings().get(rig.rulings().size() - 1)).isEqualTo(new Settled(members("l")));
+        assertThat(rig.responses().get(rig.responses().size() - 1)).isEqualTo(new Completed(members("l")));
     }
 
     /** The Raft membership bug of 2015: a leader must commit in its own term before it appends a change. */
@@ -102,64 +102,64 @@ class LogChangeTest {
     void changesNothingBeforeAnEntryOfItsOwnTermIsCommitted() {
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, List.of());
 
-        Ruling ruling = rig.orders(new RemoveMembers(List.of("b")));
+        AdminResponse response = rig.orders(new RemoveMembers(List.of("b")));
         List<Members> before = rig.history();
         rig.acks("a");
-        Ruling later = rig.orders(new RemoveMembers(List.of("b")));
+        AdminResponse later = rig.orders(new RemoveMembers(List.of("b")));
 
-        assertThat(ruling).isEqualTo(new Underway("The leader is waiting for the first commit of this term."));
+        assertThat(response).isEqualTo(new InProgress("The leader is waiting for the first commit of this term."));
         assertThat(before).isEmpty();
-        assertThat(later).isInstanceOf(Underway.class);
+        assertThat(later).isInstanceOf(InProgress.class);
         assertThat(rig.inForce().joint()).isTrue();
     }
 
     @Test
-    void whatIsAlreadySoIsSettledByOneEntryThatChangesNothing() {
+    void requestThatChangesNothingCompletesByCommittingTheSameConfiguration() {
         ChangeRig rig = ChangeRig.leading(THREE);
-        List<Order> orders = List.of(
+        List<AdminRequest> orders = List.of(
                 new AddMembers(List.of("a")), new RemoveMembers(List.of("x")), new SetMembers(List.of("l", "b", "a")));
 
-        for (Order order : orders) {
-            Ruling first = rig.orders(order);
+        for (AdminRequest adminRequest : orders) {
+            AdminResponse first = rig.orders(adminRequest);
             rig.acks("a");
 
-            assertThat(first).isInstanceOf(Underway.class);
-            assertThat(rig.rulings()).endsWith(new Settled(THREE));
+            assertThat(first).isInstanceOf(InProgress.class);
+            assertThat(rig.responses()).endsWith(new Completed(THREE));
         }
         assertThat(rig.history()).containsExactly(THREE, THREE, THREE);
     }
 
     @Test
-    void declinesWhatWouldLeaveNobody() {
+    void declinesToRemoveTheLastVoter() {
         ChangeRig rig = ChangeRig.leading(members("l"));
 
-        Ruling ruling = rig.orders(new RemoveMembers(List.of("l")));
+        AdminResponse response = rig.orders(new RemoveMembers(List.of("l")));
 
-        assertThat(ruling)
+        assertThat(response)
                 .isInstanceOfSatisfying(
                         Declined.class, declined -> assertThat(declined.why()).contains("would remove all voters"));
         assertThat(rig.history()).isEmpty();
     }
 
     @Test
-    void declinesToReplaceWhoIsNoVoter() {
+    void declinesToReplaceANonVoter() {
         ChangeRig rig = ChangeRig.leading(THREE);
 
-        Ruling ruling = rig.orders(new ReplaceMember("c"));
+        AdminResponse response = rig.orders(new ReplaceMember("c"));
 
-        assertThat(ruling)
+        assertThat(response)
                 .isInstanceOfSatisfying(
                         Declined.class,
                         declined -> assertThat(declined.why()).contains("c is not a voter", "Add it instead"));
     }
 
     @Test
-    void oneChangeAtATimeButTheSameOneTwiceIsOne() {
+    void declinesASecondChangeButMergesAnEquivalentOne() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(ADD_C);
 
-        Ruling other = rig.orders(new RemoveMembers(List.of("b")));
-        Ruling same = rig.orders(new SetMembers(List.of("a", "b", "c", "l")));
+        AdminResponse other = rig.orders(new RemoveMembers(List.of("b")));
+        AdminResponse same = rig.orders(new SetMembers(List.of("a", "b", "c", "l")));
         rig.met(peer("c"));
         for (int i = 0; i < 4; i++) {
             rig.acks("a", "c");
@@ -171,13 +171,13 @@ class LogChangeTest {
                         declined -> assertThat(declined.why())
                                 .startsWith("Another membership change is in progress: the request to add c has not"
                                         + " completed"));
-        assertThat(same).isInstanceOf(Underway.class);
-        assertThat(rig.rulings()).endsWith(new Settled(rig.inForce()), new Settled(rig.inForce()));
+        assertThat(same).isInstanceOf(InProgress.class);
+        assertThat(rig.responses()).endsWith(new Completed(rig.inForce()), new Completed(rig.inForce()));
     }
 
     /** The copy was in flight when the request completed, and another operator has since reverted the change. */
     @Test
-    void aLateRepeatOfASettledOrderStartsNothing() {
+    void lateDuplicateOfACompletedRequestStartsNoChange() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.repeats(100, new RemoveMembers(List.of("x")));
         rig.acks("a");
@@ -188,26 +188,26 @@ class LogChangeTest {
         }
         Members now = rig.inForce();
 
-        Ruling repeated = rig.repeats(100, new RemoveMembers(List.of("x")));
+        AdminResponse repeated = rig.repeats(100, new RemoveMembers(List.of("x")));
 
         assertThat(now).isEqualTo(members("a", "b", "l", "x"));
-        assertThat(repeated).isEqualTo(new Settled(THREE));
+        assertThat(repeated).isEqualTo(new Completed(THREE));
         assertThat(rig.inForce()).isEqualTo(now);
     }
 
     @Test
-    void declinesWhoNeverAnswers() {
+    void declinesToAddANodeThatNeverAnswers() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(ADD_C);
 
         rig.passes(Logs.T.multipliedBy(19), () -> rig.acks("a", "b"));
         int asked = all(rig.effects, Effect.Identify.class).size();
-        boolean early = rig.rulings().stream().anyMatch(Declined.class::isInstance);
+        boolean early = rig.responses().stream().anyMatch(Declined.class::isInstance);
         rig.passes(Logs.T.multipliedBy(2), () -> rig.acks("a", "b"));
 
         assertThat(asked).isBetween(36, 40);
         assertThat(early).isFalse();
-        assertThat(rig.rulings().get(rig.rulings().size() - 1))
+        assertThat(rig.responses().get(rig.responses().size() - 1))
                 .isInstanceOfSatisfying(
                         Declined.class,
                         declined -> assertThat(declined.why())
@@ -217,17 +217,17 @@ class LogChangeTest {
 
     /** It started as the only node in {@code murmuration.members} and bootstrapped its own group. */
     @Test
-    void saysOfWhoHasAnotherGroupThatItHas() {
+    void declinesToAddANodeThatBelongsToAnotherGroup() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(ADD_C);
 
-        rig.log.members().strays("c", new UUID(0, 5));
+        rig.log.members().foreignNode("c", new UUID(0, 5));
         rig.passes(Logs.T, () -> rig.acks("a", "b"));
         String waits = rig.log.members().change();
         rig.passes(Logs.T.multipliedBy(20), () -> rig.acks("a", "b"));
 
         assertThat(waits).contains("c belongs to another group of this name, 00000000-0000-0000-0000-000000000005");
-        assertThat(rig.rulings().get(rig.rulings().size() - 1))
+        assertThat(rig.responses().get(rig.responses().size() - 1))
                 .isInstanceOfSatisfying(
                         Declined.class,
                         declined -> assertThat(declined.why())
@@ -237,13 +237,13 @@ class LogChangeTest {
     }
 
     @Test
-    void whoNeverAnswersHoldsUpNobodyWhoOrdersItsRemoval() {
+    void removingANodeThatNeverAnsweredCancelsItsPendingAdd() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(ADD_C);
-        Ruling other = rig.orders(new AddMembers(List.of("x")));
+        AdminResponse other = rig.orders(new AddMembers(List.of("x")));
 
         rig.repeats(100, new RemoveMembers(List.of("c")));
-        List<Ruling> withdrawn = rig.rulings();
+        List<AdminResponse> withdrawn = rig.responses();
         rig.repeats(100, new RemoveMembers(List.of("c")));
         rig.acks("a");
 
@@ -253,31 +253,31 @@ class LogChangeTest {
         assertThat(withdrawn)
                 .endsWith(
                         new Declined("The change was canceled by the request to remove c."),
-                        new Underway("The request to add c is being canceled first."));
-        assertThat(rig.rulings()).endsWith(new Settled(THREE));
-        assertThat(rig.orders(new AddMembers(List.of("x")))).isInstanceOf(Underway.class);
+                        new InProgress("The request to add c is being canceled first."));
+        assertThat(rig.responses()).endsWith(new Completed(THREE));
+        assertThat(rig.orders(new AddMembers(List.of("x")))).isInstanceOf(InProgress.class);
     }
 
     @Test
-    void aLearnerIsTakenOutBeforeItsOrderIsWithdrawn() {
+    void cancelledAddIsReportedOnlyAfterItsLearnerIsRemoved() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(ADD_C);
         rig.met(peer("c"));
 
-        Ruling early = rig.repeats(100, new RemoveMembers(List.of("c")));
+        AdminResponse early = rig.repeats(100, new RemoveMembers(List.of("c")));
         rig.acks("a", "b");
         rig.repeats(100, new RemoveMembers(List.of("c")));
-        boolean told = rig.rulings().stream().anyMatch(Declined.class::isInstance);
+        boolean told = rig.responses().stream().anyMatch(Declined.class::isInstance);
         rig.acks("a", "b");
 
-        assertThat(early).as("the learner is not committed yet").isInstanceOf(Underway.class);
+        assertThat(early).as("the learner is not committed yet").isInstanceOf(InProgress.class);
         assertThat(told).isFalse();
-        assertThat(rig.rulings()).endsWith(new Declined("The change was canceled by the request to remove c."));
+        assertThat(rig.responses()).endsWith(new Declined("The change was canceled by the request to remove c."));
         assertThat(rig.inForce()).isEqualTo(THREE);
     }
 
     @Test
-    void whatIsJointIsNotWithdrawn() {
+    void changeCannotBeCancelledOnceTheConfigurationIsJoint() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(ADD_C);
         rig.met(peer("c"));
@@ -286,7 +286,7 @@ class LogChangeTest {
         }
         assertThat(rig.inForce().joint()).isTrue();
 
-        Ruling late = rig.orders(new RemoveMembers(List.of("c")));
+        AdminResponse late = rig.orders(new RemoveMembers(List.of("c")));
         for (int i = 0; i < 4; i++) {
             rig.acks("a", "c");
         }
@@ -295,11 +295,11 @@ class LogChangeTest {
                 .isInstanceOfSatisfying(
                         Declined.class,
                         declined -> assertThat(declined.why()).endsWith("has not completed. Retry when it has."));
-        assertThat(rig.rulings()).endsWith(new Settled(members("a", "b", "c", "l")));
+        assertThat(rig.responses()).endsWith(new Completed(members("a", "b", "c", "l")));
     }
 
     @Test
-    void givesUpALearnerThatFallsSilentAndSaysSoOnceNothingIsLeft() {
+    void silentLearnerIsRemovedAndTheAddIsDeclinedOnceThatCommits() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(ADD_C);
         rig.met(peer("c"));
@@ -308,19 +308,19 @@ class LogChangeTest {
         Members waiting = rig.inForce();
         rig.passes(Logs.T.multipliedBy(2));
         Members undone = rig.inForce();
-        boolean early = rig.rulings().stream().anyMatch(Declined.class::isInstance);
+        boolean early = rig.responses().stream().anyMatch(Declined.class::isInstance);
         rig.acks("a");
 
         assertThat(waiting.learners()).containsExactly(peer("c"));
         assertThat(undone).isEqualTo(THREE);
         assertThat(early).isFalse();
-        assertThat(rig.rulings().get(rig.rulings().size() - 1))
+        assertThat(rig.responses().get(rig.responses().size() - 1))
                 .isInstanceOfSatisfying(
                         Declined.class, declined -> assertThat(declined.why()).contains("has not answered for 10."));
     }
 
     @Test
-    void aSnapshotOfMinutesIsProgress() {
+    void learnerThatPullsASnapshotForMinutesIsNotAbandoned() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(ADD_C);
         rig.met(peer("c"));
@@ -332,7 +332,7 @@ class LogChangeTest {
         });
 
         assertThat(rig.inForce().learners()).containsExactly(peer("c"));
-        assertThat(rig.rulings()).noneMatch(Declined.class::isInstance);
+        assertThat(rig.responses()).noneMatch(Declined.class::isInstance);
     }
 
     /** Thesis 4.2.1: "If the last round lasts less than an election timeout, then the leader adds the new server". */
@@ -373,7 +373,7 @@ class LogChangeTest {
 
     /** §6: "Agreement ... requires separate majorities from both the old and new configurations." */
     @Test
-    void jointMembersAreCommittedByBothMajoritiesAndFinalOnesByTheNew() {
+    void jointConfigurationNeedsBothMajoritiesAndTheFinalOneOnlyTheNew() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(new SetMembers(List.of("l", "c", "d")));
         rig.met(peer("c"));
@@ -401,28 +401,28 @@ class LogChangeTest {
     }
 
     @Test
-    void aNewLeaderFinishesWhatIsJointOnceItsNoOpIsCommitted() {
+    void newLeaderCompletesAJointConfigurationOnceItsNoOpIsCommitted() {
         Members joint = with(members("a", "l", "z"), THREE.voters());
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(joint));
 
         List<Members> before = rig.history();
-        Ruling meanwhile = rig.orders(ADD_C);
+        AdminResponse meanwhile = rig.orders(ADD_C);
         rig.acks("a");
         Members after = rig.inForce();
-        Ruling later = rig.orders(ADD_C);
+        AdminResponse later = rig.orders(ADD_C);
 
         assertThat(before).containsExactly(joint);
-        assertThat(meanwhile).isInstanceOf(Underway.class);
+        assertThat(meanwhile).isInstanceOf(InProgress.class);
         assertThat(after).isEqualTo(members("a", "l", "z"));
         assertThat(later)
                 .isInstanceOfSatisfying(
-                        Underway.class,
+                        InProgress.class,
                         underway -> assertThat(underway.how()).startsWith("Another change must finish first"));
     }
 
     /** The bug of 2015 again: even with the joint configuration committed, a leader must first commit its own no-op. */
     @Test
-    void aNewLeaderThatKnowsTheJointMembersToBeCommittedWaitsForItsNoOpAllTheSame() {
+    void newLeaderWaitsForItsNoOpEvenIfTheJointConfigurationIsCommitted() {
         Members joint = with(members("a", "l", "z"), THREE.voters());
         ReplicatedLog log = Logs.closed("l", THREE, List.of());
         log.fence(4, 1, 0);
@@ -441,7 +441,7 @@ class LogChangeTest {
     }
 
     @Test
-    void aNewLeaderLeavesLearnersAndARepeatedOrderGoesOnWithThem() {
+    void newLeaderKeepsLearnersAndARepeatedRequestPromotesThem() {
         Members learning = with(THREE, List.of(), "c");
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(learning));
         rig.acks("a", "b");
@@ -459,9 +459,9 @@ class LogChangeTest {
     }
 
     @Test
-    void aLearnerOfAGroupThatDozesIsPromoted() {
+    void learnerOfAQuiescentGroupIsPromoted() {
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(with(THREE, List.of(), "c")));
-        dozes(rig);
+        quiesced(rig);
         rig.passes(Logs.T.multipliedBy(30));
 
         rig.orders(ADD_C);
@@ -472,9 +472,9 @@ class LogChangeTest {
 
     /** Election wakes the group then, and from there on its silence counts. */
     @Test
-    void aLearnerThatDiesWhileTheGroupDozesIsNotPromoted() {
+    void learnerThatDiesDuringQuiescenceIsNotPromoted() {
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(with(THREE, List.of(), "c")));
-        dozes(rig);
+        quiesced(rig);
         rig.passes(Logs.T.multipliedBy(30));
         rig.perform(rig.log.doze(false, rig.now));
         rig.passes(Logs.T.multipliedBy(5), () -> rig.acks("a", "b"));
@@ -485,13 +485,13 @@ class LogChangeTest {
         rig.passes(Logs.T.multipliedBy(21), () -> rig.acks("a", "b"));
 
         assertThat(early).isEqualTo(with(THREE, List.of(), "c"));
-        assertThat(rig.rulings().get(rig.rulings().size() - 1))
+        assertThat(rig.responses().get(rig.responses().size() - 1))
                 .isInstanceOfSatisfying(
                         Declined.class, declined -> assertThat(declined.why()).contains("c#", "has not answered for"));
     }
 
     /** Makes the group quiescent: all members hold the log and know the commit index. */
-    private static void dozes(ChangeRig rig) {
+    private static void quiesced(ChangeRig rig) {
         rig.acks("a", "b", "c");
         rig.passes(Logs.T, () -> rig.acks("a", "b", "c"));
         rig.acks("a", "b", "c");
@@ -499,7 +499,7 @@ class LogChangeTest {
     }
 
     @Test
-    void anotherIncarnationReplacesAForgottenLearner() {
+    void newIncarnationReplacesALeftoverLearnerOfTheSameNode() {
         Members learning = with(THREE, List.of(), "c");
         Peer wiped = new Peer("c", new UUID(9, 9));
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(learning));
@@ -521,12 +521,12 @@ class LogChangeTest {
         rig.acks("a");
 
         assertThat(last).isEqualTo(THREE);
-        assertThat(rig.rulings()).endsWith(new Settled(THREE));
+        assertThat(rig.responses()).endsWith(new Completed(THREE));
     }
 
     /** §6: "the leader ... replicates log entries but does not count itself in majorities". */
     @Test
-    void aRemovedLeaderDoesNotCountItselfAndEndsWhenItsRemovalIsCommitted() {
+    void removedLeaderDoesNotCountItselfAndTransfersOnceItsRemovalCommits() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(new RemoveMembers(List.of("l")));
         rig.acks("a", "b");
@@ -543,7 +543,7 @@ class LogChangeTest {
         assertThat(byHalf).isEqualTo(index - 1);
         assertThat(early).isEmpty();
         assertThat(rig.log.commit()).isEqualTo(index);
-        assertThat(rig.rulings()).endsWith(new Settled(members("a", "b")));
+        assertThat(rig.responses()).endsWith(new Completed(members("a", "b")));
         assertThat(all(rig.effects, Effect.HandOver.class)).containsExactly(HANDS_OVER);
         assertThat(all(rig.effects, Effect.SteppedDown.class)).isEmpty();
         assertThat(Logs.sent(rig.effects, "a", AppendEntries.class))
@@ -558,7 +558,7 @@ class LogChangeTest {
     }
 
     @Test
-    void aNewLeaderThatTheMembersDoNotNameCommitsThemAndEnds() {
+    void newLeaderOutsideTheConfigurationCommitsItAndTransfersLeadership() {
         ChangeRig rig = ChangeRig.fresh(Logs.settings(), THREE, left(members("c", "d", "e")));
 
         rig.acks("c");
@@ -571,7 +571,7 @@ class LogChangeTest {
     }
 
     @Test
-    void whoWasRemovedIsFedUntilItKnowsAndNotCounted() {
+    void removedVoterIsNotCountedButReceivesEntriesUntilItLearnsOfTheCommit() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(new RemoveMembers(List.of("b")));
         rig.acks("a");
@@ -597,7 +597,7 @@ class LogChangeTest {
 
     /** A restart loses the commit index, and the configuration at the base may not include the removed node. */
     @Test
-    void aNewLeaderFeedsWhoWasRemovedLastWhoeverFoundedTheGroup() {
+    void newLeaderReplicatesToTheLastRemovedNodeEvenIfItWasNoInitialMember() {
         Members joint = new Members(members("a", "l").voters(), THREE.voters(), List.of());
         List<Entry> changes = new ArrayList<>();
         for (Members next : List.of(THREE, joint, members("a", "l"))) {
@@ -610,7 +610,7 @@ class LogChangeTest {
     }
 
     @Test
-    void whoWasRemovedAndIsSilentIsForgotten() {
+    void leaderStopsReplicatingToASilentRemovedNode() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(new RemoveMembers(List.of("b")));
         rig.acks("a");
@@ -627,7 +627,7 @@ class LogChangeTest {
     }
 
     @Test
-    void aLostDiskIsReplacedByItsNewLife() {
+    void replaceSwapsAWipedVoterForItsNewIncarnation() {
         Peer wiped = new Peer("b", new UUID(9, 9));
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(new ReplaceMember("b"));
@@ -646,26 +646,26 @@ class LogChangeTest {
         assertThat(learning).isEqualTo(new Members(THREE.voters(), List.of(), List.of(wiped)));
         assertThat(joint).isEqualTo(new Members(last.voters(), THREE.voters(), List.of()));
         assertThat(rig.inForce()).isEqualTo(last);
-        assertThat(rig.rulings()).endsWith(new Settled(last));
+        assertThat(rig.responses()).endsWith(new Completed(last));
         assertThat(all(rig.effects, Effect.Warn.class))
                 .as("nobody is taken for damaged")
                 .isEmpty();
     }
 
     @Test
-    void whoHasNotLostItsDiskIsNotReplaced() {
+    void replaceChangesNothingIfTheVoterStillHasItsDisk() {
         ChangeRig rig = ChangeRig.leading(THREE);
         rig.orders(new ReplaceMember("b"));
 
         rig.met(peer("b"));
         rig.acks("a");
 
-        assertThat(rig.rulings()).endsWith(new Settled(THREE));
+        assertThat(rig.responses()).endsWith(new Completed(THREE));
         assertThat(rig.history()).containsExactly(THREE);
     }
 
     @Test
-    void replacesALostDiskByItselfIfConfiguredOnceTheOldOneIsSilent() {
+    void automaticReplacementStartsOnlyOnceTheOldIncarnationIsSilent() {
         Peer wiped = new Peer("b", new UUID(9, 9));
         LogSettings automatic = new LogSettings(Logs.T, 64 << 20, 1 << 20, true);
         ChangeRig rig = ChangeRig.leading(automatic, THREE);
@@ -729,7 +729,7 @@ class LogChangeTest {
     }
 
     @Test
-    void membersNeverWaitBehindTheBoundsForProposals() {
+    void configurationEntriesBypassTheLogSizeLimit() {
         ChangeRig rig = ChangeRig.leading(new LogSettings(Logs.T, 100, 0), THREE);
         rig.perform(rig.log.propose(Logs.GATEWAY, propose(1, 200, 1), rig.moment()));
 
@@ -739,7 +739,7 @@ class LogChangeTest {
     }
 
     @Test
-    void saysWhatAChangeWaitsFor() {
+    void statusDescribesWhatEachStageOfAChangeWaitsFor() {
         ChangeRig rig = ChangeRig.leading(THREE);
 
         rig.orders(ADD_C);

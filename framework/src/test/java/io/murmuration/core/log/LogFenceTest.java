@@ -38,7 +38,7 @@ class LogFenceTest {
     }
 
     @Test
-    void isClosedToTermZeroToo() {
+    void holdsBackEvenTermZeroBeforeTheFirstFence() {
         ReplicatedLog log = closed("f", members("f", "l", "x"), List.of());
 
         assertThat(log.receive(peer("l"), append(0, 1, EntryId.NONE, List.of(), 0), 0))
@@ -46,7 +46,7 @@ class LogFenceTest {
     }
 
     @Test
-    void takesUpWhatItHeldBackOnceTheFenceHasMoved() {
+    void processesADeferredAppendOnceTheFenceReachesItsTerm() {
         ReplicatedLog log = closed("f", members("f", "l", "x"), entries(1, 1));
         log.receive(peer("l"), append(2, 7, id(1, 1), List.of(), 1), 0);
 
@@ -59,7 +59,7 @@ class LogFenceTest {
     }
 
     @Test
-    void holdsBackTheNewestOfTheHighestTerm() {
+    void defersOnlyTheNewestAppendOfTheHighestTerm() {
         ReplicatedLog log = Logs.follower(1, entries(1, 1));
         log.receive(peer("l"), append(3, 1, id(1, 1), List.of(), 0), 0);
         log.receive(peer("l"), append(3, 2, id(1, 1), List.of(), 0), 0);
@@ -71,7 +71,7 @@ class LogFenceTest {
     }
 
     @Test
-    void answersWhatItHeldBackEvenWhenTheFenceHasPassedIt() {
+    void rejectsADeferredAppendAsOutdatedIfTheFencePassesItsTerm() {
         ReplicatedLog log = Logs.follower(1, entries(1, 1));
         log.receive(peer("l"), append(3, 4, id(1, 1), List.of(), 0), 0);
 
@@ -79,7 +79,7 @@ class LogFenceTest {
     }
 
     @Test
-    void anAnswerOfAHigherTermIsToldAndDisplacesNoRequest() {
+    void higherTermReplyIsReportedToElectionAndKeepsTheDeferredAppend() {
         ReplicatedLog log = Logs.follower(1, entries(1, 1));
         log.receive(peer("l"), append(3, 4, id(1, 1), List.of(), 0), 0);
 
@@ -90,7 +90,7 @@ class LogFenceTest {
     }
 
     @Test
-    void neverMovesDown() {
+    void fenceTermNeverDecreases() {
         ReplicatedLog log = Logs.follower(5, entries(1, 1));
 
         List<Effect> effects = log.fence(3, 2, 0);
@@ -99,7 +99,7 @@ class LogFenceTest {
     }
 
     @Test
-    void answersARequestOfALowerTermWithItsOwn() {
+    void rejectsAnAppendOfALowerTermWithItsOwnTerm() {
         ReplicatedLog log = Logs.follower(5, entries(1, 1));
 
         List<Effect> effects = log.receive(peer("l"), append(4, 3, id(1, 1), entries(2, 4), 2), 0);
@@ -109,7 +109,7 @@ class LogFenceTest {
     }
 
     @Test
-    void tellsThePositionInMemoryThoughItIsNotDurable() {
+    void fenceReportsTheLastEntryEvenIfItIsNotYetDurable() {
         ReplicatedLog log = Logs.follower(2, entries(1, 1));
         log.receive(peer("l"), append(2, 1, id(1, 1), entries(2, 2), 0), 0);
 
@@ -120,7 +120,7 @@ class LogFenceTest {
     }
 
     @Test
-    void leadsOnlyItsFence() {
+    void leadsOnlyInTheTermOfItsFence() {
         ReplicatedLog log = Logs.follower(2, List.of());
 
         assertThat(log.lead(1, START)).isEmpty();
@@ -131,7 +131,7 @@ class LogFenceTest {
     }
 
     @Test
-    void leadsNothingBeforeItsFirstFence() {
+    void doesNotLeadBeforeItsFirstFence() {
         ReplicatedLog log = closed("l", members("a", "b", "l"), List.of());
 
         assertThat(log.lead(1, START)).isEmpty();
@@ -152,7 +152,7 @@ class LogFenceTest {
     }
 
     @Test
-    void resignEndsOnlyTheTermThatIsLed() {
+    void resignEndsLeadershipOnlyForTheCurrentTerm() {
         ReplicatedLog log = Logs.leader(2, List.of(), new ArrayList<>());
 
         log.resign(1);
@@ -185,7 +185,7 @@ class LogFenceTest {
     }
 
     @Test
-    void tellsElectionOfTheLeaderAtOnceAndThenNowAndThen() {
+    void reportsLeaderContactToElectionAtOnceAndThenRateLimited() {
         ReplicatedLog log = Logs.follower(2, List.of());
         long soon = Logs.T.toNanos() / 20;
 
@@ -200,14 +200,14 @@ class LogFenceTest {
     }
 
     @Test
-    void answersAPulse() {
+    void answersAHealthProbe() {
         ReplicatedLog log = Logs.follower(1, entries(1, 1));
 
         assertThat(log.pulse()).containsExactly(new Effect.LogPulse(id(1, 1), 0, 1, 0));
     }
 
     @Test
-    void refusesAMachineThatKnowsMoreThanTheLog() {
+    void refusesAMachineThatIsAheadOfTheLog() {
         ReplicatedLog log = new ReplicatedLog(
                 peer("f"),
                 Logs.settings(),

@@ -51,7 +51,7 @@ class LogFollowerTest {
 
     /** A rolling restart waits for this node to catch up. */
     @Test
-    void whoWasStartedSaysSoUntilItHasAppliedWhatWasCommittedMeanwhile() {
+    void restartedFollowerReportsCatchingUpUntilItAppliesTheLeadersCommitIndex() {
         ReplicatedLog log = Logs.follower(3, entries(1, 1, 1));
         List<String> said = new ArrayList<>();
 
@@ -73,7 +73,7 @@ class LogFollowerTest {
     }
 
     @Test
-    void aLearnerSaysThatItDoesNotVote() {
+    void learnerReportsThatItDoesNotVote() {
         Members waiting = new Members(members("l", "x").voters(), List.of(), List.of(peer("f")));
         ReplicatedLog log = closed("f", waiting, List.of());
         log.fence(3, 1, 0);
@@ -84,10 +84,10 @@ class LogFollowerTest {
     }
 
     @Test
-    void tellsEachLeaderWhichTypesItsVersionKnowsAndSaysSoAgain() {
+    void announcesItsCommandTypesToEachLeaderAndRepeatsThemPeriodically() {
         LogSettings settings = new LogSettings(Logs.T, 64 << 20, 0, false, command -> true, Set.of("Add"));
-        Recovered empty =
-                new Recovered(peer("f").incarnation(), Logs.LIFE, Ballot.NONE, NONE, members("f", "l", "x"), List.of());
+        Recovered empty = new Recovered(
+                peer("f").incarnation(), Logs.GATEWAY_ID, Ballot.NONE, NONE, members("f", "l", "x"), List.of());
         ReplicatedLog log = new ReplicatedLog(peer("f"), settings, empty);
         log.fence(2, 1, 0);
 
@@ -107,7 +107,7 @@ class LogFollowerTest {
     }
 
     @Test
-    void anAppendThatBringsNothingNewWaitsForTheDiskToo() {
+    void duplicateOrEmptyAppendIsAcknowledgedOnlyOnceItsEntriesAreDurable() {
         ReplicatedLog log = Logs.follower(2, entries(1, 1));
         log.receive(peer("l"), append(2, 5, id(1, 1), entries(2, 2, 2), 0), 0);
 
@@ -123,7 +123,7 @@ class LogFollowerTest {
     }
 
     @Test
-    void aWriteThatEndsAfterTheFenceHasMovedAcknowledgesNothingToTheOlderTerm() {
+    void writeThatCompletesAfterANewFenceIsNotAcknowledgedToTheOldLeader() {
         ReplicatedLog log = Logs.follower(2, entries(1, 1));
         log.receive(peer("l"), append(2, 5, id(1, 1), entries(2, 2), 0), 0);
 
@@ -187,7 +187,7 @@ class LogFollowerTest {
     }
 
     @Test
-    void hintsWhereTheLogsPart() {
+    void mismatchReplyHintsWhereTheLogsDiverge() {
         ReplicatedLog log = Logs.follower(5, entries(1, 1, 2, 2, 2));
 
         List<Effect> shorter = log.receive(peer("l"), append(5, 1, id(9, 5), List.of(), 0), 0);
@@ -200,7 +200,7 @@ class LogFollowerTest {
     }
 
     @Test
-    void aPreviousInsideTheCompactedPrefixIsAMatch() {
+    void previousEntryInsideTheCompactedPrefixCountsAsAMatch() {
         ReplicatedLog log = closed("f", members("f", "l", "x"), id(5, 2), entries(6, 2));
         log.fence(3, 1, 0);
 
@@ -217,7 +217,7 @@ class LogFollowerTest {
      * last.
      */
     @Test
-    void abaOfAsynchronousWrites() {
+    void entryThatIsReplacedAndRewrittenIsAcknowledgedOnlyAfterItsLastWrite() {
         // 1 The leader of term 2 sends 2@2; the write is in flight.
         ReplicatedLog log = Logs.follower(2, entries(1, 1));
         long first = write(log.receive(peer("l"), append(2, 1, id(1, 1), entries(2, 2, 2), 0), 0));
@@ -248,7 +248,7 @@ class LogFollowerTest {
     }
 
     @Test
-    void membersAreInForceWhenAppendedAndRolledBackWhenTruncated() {
+    void configurationTakesEffectWhenAppendedAndRevertsWhenTruncated() {
         Members more = members("f", "l", "x", "y");
         Entry change = new Entry(id(2, 2), 0, new Payload.MembersSet(more));
         ReplicatedLog log = Logs.follower(2, entries(1, 1));
@@ -266,7 +266,7 @@ class LogFollowerTest {
     }
 
     @Test
-    void membersAreInForceAfterARestart() {
+    void latestConfigurationInTheLogIsCurrentAfterARestart() {
         Members more = members("f", "l", "x", "y");
         ReplicatedLog log = closed(
                 "f",
@@ -295,13 +295,13 @@ class LogFollowerTest {
         log.follow(1, "x");
 
         var propose = Logs.answers(log.propose(Logs.GATEWAY, Logs.propose(3, 8, 1, 2), new Moment(0, 0)));
-        var open = Logs.answers(log.open(Logs.GATEWAY, new Open(Logs.LIFE, 4), new Moment(0, 0)));
-        var read = Logs.answers(log.readIndex(Logs.GATEWAY, new ReadIndex(Logs.LIFE, 5), 0));
+        var open = Logs.answers(log.open(Logs.GATEWAY, new Open(Logs.GATEWAY_ID, 4), new Moment(0, 0)));
+        var read = Logs.answers(log.readIndex(Logs.GATEWAY, new ReadIndex(Logs.GATEWAY_ID, 5), 0));
 
         assertThat(before).containsExactly(LogLeaderTest.notLeader(3, null, true, 1L, 2L));
         assertThat(propose).containsExactly(LogLeaderTest.notLeader(3, "l", true, 1L, 2L));
         assertThat(open).containsExactly(LogLeaderTest.notLeader(4, "l", true));
-        assertThat(read).containsExactly(new ReadRefused(Logs.LIFE, 5, Refusal.NOT_LEADER, "l"));
+        assertThat(read).containsExactly(new ReadRefused(Logs.GATEWAY_ID, 5, Refusal.NOT_LEADER, "l"));
     }
 
     private static long write(List<Effect> effects) {
@@ -310,7 +310,7 @@ class LogFollowerTest {
 
     /** A removed node may still campaign until it knows that its removal is committed. */
     @Test
-    void mayStandUntilItsRemovalIsCommittedAndAgainWhenItIsRolledBack() {
+    void removedNodeMayCampaignUntilItsRemovalCommitsAndAfterItIsTruncated() {
         Entry removal = new Entry(id(2, 1), 0, new Payload.MembersSet(members("l", "x")));
         ReplicatedLog log = follower(1, entries(1, 1));
         ReplicatedLog rolledBack = follower(1, entries(1, 1));
@@ -333,7 +333,7 @@ class LogFollowerTest {
 
     /** A restart loses the commit index, and the configuration at the base may not include this node. */
     @Test
-    void mayStandBehindARestartWhoeverFoundedTheGroup() {
+    void restartedNodeMayCampaignOnlyIfItsRemovalIsTheLatestConfiguration() {
         Entry added = new Entry(id(1, 1), 0, new Payload.MembersSet(members("f", "l", "x")));
         Members leaving =
                 new Members(members("x").voters(), members("f", "l", "x").voters(), List.of());
@@ -349,7 +349,7 @@ class LogFollowerTest {
     }
 
     @Test
-    void aNodeThatWasInvitedWithoutMembersNeverStandsUntilTheLogNamesIt() {
+    void invitedNodeMayNotCampaignUntilTheLogMakesItAVoter() {
         ReplicatedLog log = Logs.closed("f", Members.NONE, List.of());
         Entry learning = new Entry(
                 id(1, 1),

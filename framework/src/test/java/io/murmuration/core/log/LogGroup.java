@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.LogRpc;
@@ -12,6 +11,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -38,7 +38,7 @@ public final class LogGroup {
 
     public final Map<String, Node> nodes = new TreeMap<>();
     private final Members members;
-    private final Set<Long> committedSerials = new LinkedHashSet<>();
+    private final Set<Long> committedSequences = new LinkedHashSet<>();
     public long now;
 
     public LogGroup(String... names) {
@@ -74,7 +74,7 @@ public final class LogGroup {
             ReplicatedLog opened = new ReplicatedLog(
                     peer,
                     Logs.settings(),
-                    new Recovered(peer.incarnation(), Logs.LIFE, Ballot.NONE, EntryId.NONE, members, disk));
+                    new Recovered(peer.incarnation(), Logs.GATEWAY_ID, Ballot.NONE, EntryId.NONE, members, disk));
             fed = 0;
             applied = 0;
             checked = 0;
@@ -106,8 +106,8 @@ public final class LogGroup {
             perform(log.lead(which, new Moment(now, now / 1_000_000)));
         }
 
-        public void propose(long... serials) {
-            perform(log.propose(Logs.GATEWAY, Logs.propose(serials[0], 8, serials), new Moment(now, now)));
+        public void propose(long... sequences) {
+            perform(log.propose(Logs.GATEWAY, Logs.propose(sequences[0], 8, sequences), new Moment(now, now)));
         }
 
         public void flush() {
@@ -175,8 +175,10 @@ public final class LogGroup {
         @Override
         public void answer(Effect.Answer effect) {
             if (effect.message() instanceof ClientRpc.Refused refused && refused.surely()) {
-                assertThat(committedSerials).as("surely not applied").doesNotContainAnyElementsOf(refused.serials());
-                surelyRefused.addAll(refused.serials());
+                assertThat(committedSequences)
+                        .as("surely not applied")
+                        .doesNotContainAnyElementsOf(refused.sequences());
+                surelyRefused.addAll(refused.sequences());
             }
         }
 
@@ -216,10 +218,10 @@ public final class LogGroup {
         public void confirmRead(Effect.ConfirmRead effect) {}
 
         @Override
-        public void logPulse(Effect.LogPulse effect) {}
+        public void logHealth(Effect.LogPulse effect) {}
 
         @Override
-        public void handOver(Effect.HandOver effect) {}
+        public void transferStep(Effect.HandOver effect) {}
 
         @Override
         public void committed(Effect.Committed effect) {
@@ -313,8 +315,8 @@ public final class LogGroup {
                         .isGreaterThan(nodes.size() / 2);
                 committed.add(entry);
                 if (entry.payload() instanceof Payload.Proposed proposed) {
-                    assertThat(surelyRefused).as("surely not applied").doesNotContain(proposed.serial());
-                    assertThat(committedSerials.add(proposed.serial()))
+                    assertThat(surelyRefused).as("surely not applied").doesNotContain(proposed.sequence());
+                    assertThat(committedSequences.add(proposed.sequence()))
                             .as("a copy takes one place")
                             .isTrue();
                 }

@@ -24,7 +24,7 @@ class LogInstallTest {
     private static final Object IMAGE = "a state";
 
     @Test
-    void theStateIsReplacedOnlyWhenTheLogRestsOnTheSnapshotDurably() {
+    void stateIsRestoredOnlyOnceTheInstallRecordIsDurable() {
         ReplicatedLog log = committed(entries(1, 1, 1), 2, 0);
 
         List<Effect> installed = log.install(id(9, 1), members("f", "l", "x"), IMAGE, 0);
@@ -55,7 +55,7 @@ class LogInstallTest {
     }
 
     @Test
-    void dropsEverythingIfTheLogHoldsAnotherEntryThere() {
+    void discardsTheLogIfItConflictsWithTheSnapshotsLastEntry() {
         ReplicatedLog log = committed(entries(1, 1, 1, 1, 1, 1), 2, 0);
         log.fence(3, 1, 0);
 
@@ -68,7 +68,7 @@ class LogInstallTest {
     }
 
     @Test
-    void acknowledgesNothingBehindTheSnapshotBeforeItIsDurable() {
+    void acknowledgesTheSnapshotIndexOnlyOnceTheInstallIsDurable() {
         ReplicatedLog log = committed(entries(1, 1, 1), 2, 0);
         Effect.Write write = one(log.install(id(9, 1), members("f", "l", "x"), IMAGE, 0), Effect.Write.class);
 
@@ -80,7 +80,7 @@ class LogInstallTest {
     }
 
     @Test
-    void feedsTheMachineNothingUntilItHasTakenTheSnapshot() {
+    void deliversNoEntriesUntilTheMachineHasRestoredTheSnapshot() {
         ReplicatedLog log = committed(entries(1, 1, 1), 2, 0);
         Effect.Write write = one(log.install(id(9, 1), members("f", "l", "x"), IMAGE, 0), Effect.Write.class);
         log.written(write.sequence(), 0);
@@ -95,7 +95,7 @@ class LogInstallTest {
     }
 
     @Test
-    void whatTheMachineSaysOfAnEarlierSnapshotIsOutOfDate() {
+    void machineReadyForAnEarlierSnapshotIsIgnored() {
         ReplicatedLog log = committed(entries(1, 1, 1), 2, 0);
         log.written(
                 one(log.install(id(9, 1), members("f", "l", "x"), IMAGE, 0), Effect.Write.class)
@@ -124,7 +124,7 @@ class LogInstallTest {
     }
 
     @Test
-    void aLeaderReplacesNothing() {
+    void leaderInstallsNoSnapshot() {
         ReplicatedLog log = leader();
 
         List<Effect> effects = log.install(id(50, 2), members("a", "b", "l"), IMAGE, 0);
@@ -144,9 +144,14 @@ class LogInstallTest {
     }
 
     @Test
-    void aMachineWithoutAStateTakesOneThatTheLogGoesOnFrom() {
+    void machineWithoutAStateAcceptsOnlyASnapshotThatReachesTheLogBase() {
         Recovered read = new Recovered(
-                peer("f").incarnation(), Logs.LIFE, Ballot.NONE, id(3, 1), members("f", "l", "x"), entries(4, 1, 1));
+                peer("f").incarnation(),
+                Logs.GATEWAY_ID,
+                Ballot.NONE,
+                id(3, 1),
+                members("f", "l", "x"),
+                entries(4, 1, 1));
         ReplicatedLog log = new ReplicatedLog(peer("f"), Logs.settings(), read);
         log.machineWithoutState();
         log.fence(1, 1, 0);
@@ -162,7 +167,7 @@ class LogInstallTest {
     }
 
     @Test
-    void whatBecameOfACommandThatASnapshotIncludesStaysUnknown() {
+    void outcomeOfACommandCoveredByAnInstalledSnapshotStaysUnknown() {
         ReplicatedLog log = leader();
         log.propose(Logs.GATEWAY, Logs.propose(1, 8, 1), new Moment(0, 0));
         log.flush(0);
@@ -175,9 +180,9 @@ class LogInstallTest {
     }
 
     @Test
-    void takesNoMoreThanItCanHoldFromALeader() {
+    void fullFollowerAppendsNoMoreEntriesAndRequestsASnapshot() {
         Recovered read = new Recovered(
-                peer("f").incarnation(), Logs.LIFE, Ballot.NONE, EntryId.NONE, members("f", "l", "x"), List.of());
+                peer("f").incarnation(), Logs.GATEWAY_ID, Ballot.NONE, EntryId.NONE, members("f", "l", "x"), List.of());
         long size = Logs.entry(1, 1).size();
         ReplicatedLog log = new ReplicatedLog(peer("f"), new LogSettings(Logs.T, size, 0), read);
         log.fence(1, 1, 0);
@@ -200,7 +205,7 @@ class LogInstallTest {
     /** A follower that has committed up to an index, and whose Machine has applied as much. */
     private static ReplicatedLog committed(List<Entry> entries, long commit, long tailBytes) {
         Recovered read = new Recovered(
-                peer("f").incarnation(), Logs.LIFE, Ballot.NONE, EntryId.NONE, members("f", "l", "x"), entries);
+                peer("f").incarnation(), Logs.GATEWAY_ID, Ballot.NONE, EntryId.NONE, members("f", "l", "x"), entries);
         ReplicatedLog log = new ReplicatedLog(peer("f"), new LogSettings(Logs.T, 64 << 20, tailBytes), read);
         log.machineReady(0);
         log.fence(1, 1, 0);
@@ -213,7 +218,12 @@ class LogInstallTest {
 
     private static Base base(EntryId last) {
         return new Base(
-                Logs.LIFE, peer("f").incarnation(), members("f", "l", "x"), members("f", "l", "x"), Ballot.NONE, last);
+                Logs.GATEWAY_ID,
+                peer("f").incarnation(),
+                members("f", "l", "x"),
+                members("f", "l", "x"),
+                Ballot.NONE,
+                last);
     }
 
     private static <M> List<M> sent(List<Effect> effects, Class<M> type) {

@@ -44,8 +44,8 @@ class LogLeaderTest {
 
     private final List<Effect> first = new ArrayList<>();
 
-    static ClientRpc notLeader(long batch, String leader, boolean surely, Long... serials) {
-        return new Refused(Logs.LIFE, batch, List.of(serials), Refusal.NOT_LEADER, leader, surely);
+    static ClientRpc notLeader(long batch, String leader, boolean surely, Long... sequences) {
+        return new Refused(Logs.GATEWAY_ID, batch, List.of(sequences), Refusal.NOT_LEADER, leader, surely);
     }
 
     @Test
@@ -163,7 +163,7 @@ class LogLeaderTest {
     }
 
     @Test
-    void whatWaitsWhileTwoBatchesAreUncommittedGoesOutTogether() {
+    void proposalsAreBatchedWhileTwoBatchesAreUncommitted() {
         ReplicatedLog log = leader(3, List.of(), first);
         commitNoOp(log);
         proposeAndFlush(log, 1, 8, 1);
@@ -203,7 +203,7 @@ class LogLeaderTest {
     }
 
     @Test
-    void asksForOneFlushHoweverMuchComes() {
+    void requestsOneFlushForManyProposals() {
         ReplicatedLog log = leader(3, List.of(), first);
         commitNoOp(log);
 
@@ -222,13 +222,13 @@ class LogLeaderTest {
         commitNoOp(log);
 
         log.propose(Logs.GATEWAY, propose(1, 8, 4), new Moment(0, 77));
-        log.open(Logs.GATEWAY, new Open(Logs.LIFE, 2), new Moment(0, 78));
+        log.open(Logs.GATEWAY, new Open(Logs.GATEWAY_ID, 2), new Moment(0, 78));
         List<Entry> batch = sentAppend(log.flush(0), "a").entries();
 
         assertThat(batch)
                 .containsExactly(
                         new Entry(id(2, 3), 77, new Payload.Proposed(1, 4, 1, Logs.command(8))),
-                        new Entry(id(3, 3), 78, new Payload.OpenSession(Logs.LIFE, "g")));
+                        new Entry(id(3, 3), 78, new Payload.OpenSession(Logs.GATEWAY_ID, "g")));
     }
 
     @Test
@@ -261,15 +261,16 @@ class LogLeaderTest {
         List<ClientRpc> full = answers(log.propose(Logs.GATEWAY, propose(2, 1_000, 2, 3), START));
         log.flush(0);
         log.propose(Logs.GATEWAY, propose(3, 700, 4), START);
-        List<ClientRpc> open = answers(log.open(Logs.GATEWAY, new Open(Logs.LIFE, 5), START));
+        List<ClientRpc> open = answers(log.open(Logs.GATEWAY, new Open(Logs.GATEWAY_ID, 5), START));
         log.fence(2, 2, 0);
         log.lead(2, START);
         log.fence(3, 3, 0);
         log.lead(3, START);
 
         assertThat(fits).isEmpty();
-        assertThat(full).containsExactly(new Refused(Logs.LIFE, 2, List.of(2L, 3L), Refusal.OVERLOADED, "l", true));
-        assertThat(open).containsExactly(new Refused(Logs.LIFE, 5, List.of(), Refusal.OVERLOADED, "l", true));
+        assertThat(full)
+                .containsExactly(new Refused(Logs.GATEWAY_ID, 2, List.of(2L, 3L), Refusal.OVERLOADED, "l", true));
+        assertThat(open).containsExactly(new Refused(Logs.GATEWAY_ID, 5, List.of(), Refusal.OVERLOADED, "l", true));
         assertThat(log.last()).isEqualTo(id(4, 3));
     }
 
@@ -285,11 +286,12 @@ class LogLeaderTest {
         ClientRpc.Proposal known = propose(1, 10, 2).proposals().get(0);
         ClientRpc.Proposal unknown = propose(1, 1_000, 3).proposals().get(0);
 
-        List<ClientRpc> refused = answers(
-                log.propose(Logs.GATEWAY, new ClientRpc.Propose(Logs.LIFE, 1, 1, 1, List.of(known, unknown)), START));
+        List<ClientRpc> refused = answers(log.propose(
+                Logs.GATEWAY, new ClientRpc.Propose(Logs.GATEWAY_ID, 1, 1, 1, List.of(known, unknown)), START));
         log.flush(0);
 
-        assertThat(refused).containsExactly(new Refused(Logs.LIFE, 1, List.of(3L), Refusal.UNKNOWN_TYPE, "l", true));
+        assertThat(refused)
+                .containsExactly(new Refused(Logs.GATEWAY_ID, 1, List.of(3L), Refusal.UNKNOWN_TYPE, "l", true));
         assertThat(log.last()).isEqualTo(id(2, 1));
     }
 
@@ -302,7 +304,7 @@ class LogLeaderTest {
                 upgraded,
                 new Recovered(
                         peer("l").incarnation(),
-                        Logs.LIFE,
+                        Logs.GATEWAY_ID,
                         Ballot.NONE,
                         EntryId.NONE,
                         Logs.members("a", "b", "l"),
@@ -319,17 +321,18 @@ class LogLeaderTest {
         log.receive(peer("b"), new TypesKnown(3, 9, Set.of("Old", "New")), 0);
         List<ClientRpc> upgradedNext = answers(log.propose(Logs.GATEWAY, typed(4, "New"), START));
 
-        assertThat(twoOfThree).containsExactly(new Refused(Logs.LIFE, 2, List.of(2L), Refusal.UNKNOWN_TYPE, "l", true));
+        assertThat(twoOfThree)
+                .containsExactly(new Refused(Logs.GATEWAY_ID, 2, List.of(2L), Refusal.UNKNOWN_TYPE, "l", true));
         assertThat(List.of(oneOfThree, former, upgradedNext)).allMatch(List::isEmpty);
     }
 
-    private static ClientRpc.Propose typed(long serial, String type) {
-        ClientRpc.Proposal one = new ClientRpc.Proposal(serial, new Encoded(7, type, new byte[8]));
-        return new ClientRpc.Propose(Logs.LIFE, serial, 1, 1, List.of(one));
+    private static ClientRpc.Propose typed(long sequence, String type) {
+        ClientRpc.Proposal one = new ClientRpc.Proposal(sequence, new Encoded(7, type, new byte[8]));
+        return new ClientRpc.Propose(Logs.GATEWAY_ID, sequence, 1, 1, List.of(one));
     }
 
     @Test
-    void boundsWhatWaits() {
+    void boundsTheProposalQueue() {
         ReplicatedLog log = leader(3, List.of(), first);
         commitNoOp(log);
         int accepted = 0;
@@ -344,7 +347,7 @@ class LogLeaderTest {
     }
 
     @Test
-    void aDeposedLeaderSaysUnknownOfWhatIsInItsLogAndSurelyNotOfWhatIsNot() {
+    void deposedLeaderReportsLoggedCommandsAsUnknownAndQueuedOnesAsNotAppended() {
         ReplicatedLog log = leader(3, List.of(), first);
         commitNoOp(log);
         proposeAndFlush(log, 1, 8, 1);
@@ -360,7 +363,7 @@ class LogLeaderTest {
 
     /** A truncated entry may still commit. It is lost only when another entry is committed at its index. */
     @Test
-    void saysSurelyNotOnlyWhenAnotherEntryIsCommittedAtThatIndex() {
+    void commandIsReportedLostOnlyOnceAnotherEntryCommitsAtItsIndex() {
         ReplicatedLog log = leader(3, List.of(), first);
         commitNoOp(log);
         proposeAndFlush(log, 1, 8, 1, 2, 3);
@@ -379,7 +382,7 @@ class LogLeaderTest {
 
     /** The oldest is forgotten first: it stays unknown, which is never wrong. */
     @Test
-    void boundsWhatItRemembersOfPastLeaderships() {
+    void boundsTheInDoubtCommandsThatItTracksAfterSteppingDown() {
         ReplicatedLog log = leader(3, List.of(), first);
         commitNoOp(log);
         for (int batch = 1; batch <= Proposals.DOUBTS_MAX + 5; batch++) {
@@ -400,7 +403,7 @@ class LogLeaderTest {
     }
 
     @Test
-    void aCommittedCopyIsNotRefusedAnyMore() {
+    void committedCommandIsNotRefusedWhenTheLeaderStepsDown() {
         ReplicatedLog log = leader(3, List.of(), first);
         commitNoOp(log);
         proposeAndFlush(log, 1, 8, 1);
@@ -416,9 +419,9 @@ class LogLeaderTest {
         ReplicatedLog log = leader(3, List.of(), first);
         commitNoOp(log);
 
-        List<Effect> effects = log.readIndex(Logs.GATEWAY, new ReadIndex(Logs.LIFE, 8), 0);
+        List<Effect> effects = log.readIndex(Logs.GATEWAY, new ReadIndex(Logs.GATEWAY_ID, 8), 0);
 
-        assertThat(effects).containsExactly(new Effect.ConfirmRead("g", Logs.LIFE, 8, 1, 3));
+        assertThat(effects).containsExactly(new Effect.ConfirmRead("g", Logs.GATEWAY_ID, 8, 1, 3));
     }
 
     @Test
@@ -426,27 +429,29 @@ class LogLeaderTest {
         ReplicatedLog log = leader(3, entries(1, 1), first);
         log.written(1, 0);
 
-        List<Effect> early = log.readIndex(Logs.GATEWAY, new ReadIndex(Logs.LIFE, 8), 0);
+        List<Effect> early = log.readIndex(Logs.GATEWAY, new ReadIndex(Logs.GATEWAY_ID, 8), 0);
         List<Effect> committed = log.receive(peer("a"), new Matched(3, 1, 2), 0);
 
         assertThat(early).isEmpty();
         assertThat(all(committed, Effect.ConfirmRead.class))
-                .containsExactly(new Effect.ConfirmRead("g", Logs.LIFE, 8, 2, 3));
+                .containsExactly(new Effect.ConfirmRead("g", Logs.GATEWAY_ID, 8, 2, 3));
     }
 
     @Test
     void waitingReadsAreBoundedAndRefusedWhenLeadershipEnds() {
         ReplicatedLog log = leader(3, List.of(), first);
         for (int read = 0; read < Leader.READS_MAX; read++) {
-            assertThat(log.readIndex(Logs.GATEWAY, new ReadIndex(Logs.LIFE, read), 0))
+            assertThat(log.readIndex(Logs.GATEWAY, new ReadIndex(Logs.GATEWAY_ID, read), 0))
                     .isEmpty();
         }
 
-        List<ClientRpc> beyond = answers(log.readIndex(Logs.GATEWAY, new ReadIndex(Logs.LIFE, 9_999), 0));
+        List<ClientRpc> beyond = answers(log.readIndex(Logs.GATEWAY, new ReadIndex(Logs.GATEWAY_ID, 9_999), 0));
         List<ClientRpc> ended = answers(log.resign(3));
 
-        assertThat(beyond).containsExactly(new ReadRefused(Logs.LIFE, 9_999, Refusal.OVERLOADED, "l"));
-        assertThat(ended).hasSize(Leader.READS_MAX).contains(new ReadRefused(Logs.LIFE, 0, Refusal.NOT_LEADER, null));
+        assertThat(beyond).containsExactly(new ReadRefused(Logs.GATEWAY_ID, 9_999, Refusal.OVERLOADED, "l"));
+        assertThat(ended)
+                .hasSize(Leader.READS_MAX)
+                .contains(new ReadRefused(Logs.GATEWAY_ID, 0, Refusal.NOT_LEADER, null));
     }
 
     @Test
@@ -466,8 +471,8 @@ class LogLeaderTest {
         assertThat(log.commit()).isEqualTo(noOp);
     }
 
-    private List<Effect> proposeAndFlush(ReplicatedLog log, long batch, int bytes, long... serials) {
-        List<Effect> effects = new ArrayList<>(log.propose(Logs.GATEWAY, propose(batch, bytes, serials), START));
+    private List<Effect> proposeAndFlush(ReplicatedLog log, long batch, int bytes, long... sequences) {
+        List<Effect> effects = new ArrayList<>(log.propose(Logs.GATEWAY, propose(batch, bytes, sequences), START));
         if (effects.remove(new Effect.FlushSoon())) {
             effects.addAll(log.flush(0));
         }

@@ -58,7 +58,7 @@ class LogMemoryPolicyTest {
 
     /** Other groups may fill the node's memory for long, and a group within its share must not be rejected forever. */
     @Test
-    void givesBackBeforeALeaderWouldRefuse() {
+    void compactsToItsShareWhenTheShareBecomesStrict() {
         log.compact(held(ENTRIES), 0);
 
         log.share(ENTRIES * SIZE, true, 1);

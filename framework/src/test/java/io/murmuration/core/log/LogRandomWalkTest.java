@@ -48,7 +48,7 @@ class LogRandomWalkTest {
         private EntryId candidateLast = EntryId.NONE;
         private Set<Node> votes = new LinkedHashSet<>();
         private boolean won = true;
-        private long serial;
+        private long sequence;
 
         Walk(int size, long seed) {
             random = new Random(seed);
@@ -79,8 +79,8 @@ class LogRandomWalkTest {
             } else if (what < 60) {
                 syncOne(node);
             } else if (what < 72) {
-                node.propose(serial + 1, serial + 2);
-                serial += 2;
+                node.propose(sequence + 1, sequence + 2);
+                sequence += 2;
             } else if (what < 80) {
                 flush(node);
             } else if (what < 84) {
@@ -183,7 +183,7 @@ class LogRandomWalkTest {
             }
             nodes.forEach(node -> node.fence(term));
             best.lead(term);
-            best.propose(++serial);
+            best.propose(++sequence);
             for (int round = 0; round < 200; round++) {
                 group.deliverAll();
                 nodes.forEach(node -> {

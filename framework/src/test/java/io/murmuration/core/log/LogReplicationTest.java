@@ -93,7 +93,7 @@ class LogReplicationTest {
     }
 
     @Test
-    void aSilentPeerGetsOneProbeATenthOfTAndLaterOneAHalf() {
+    void probesASilentPeerEveryTenthOfATimeoutAndLaterEveryHalf() {
         ReplicatedLog log = leader(3, entries(1, 1), first);
         commitWith(log, "b", 2);
 
@@ -110,7 +110,7 @@ class LogReplicationTest {
     }
 
     @Test
-    void asksToBeWokenWhenSomethingIsDue() {
+    void schedulesAWakeUpForEachProbeAndCommitNotification() {
         ReplicatedLog log = leader(3, List.of(), first);
         assertThat(log.wakeAt()).isEqualTo(T / 10);
 
@@ -166,7 +166,7 @@ class LogReplicationTest {
     }
 
     @Test
-    void aFollowerThatLostWhatItAcknowledgedIsNeitherFedNorCounted() {
+    void followerThatLostAcknowledgedEntriesIsExcludedFromReplicationAndQuorum() {
         ReplicatedLog log = leader(3, entries(1, 1, 1), first);
         log.receive(peer("a"), new Matched(3, 1, 3), 0);
         log.propose(Logs.GATEWAY, propose(1, 8, 1), START);
@@ -190,7 +190,7 @@ class LogReplicationTest {
     }
 
     @Test
-    void whoIsDistrustedSaysSoUntilSomebodyElseLeads() {
+    void distrustedFollowerReportsItsExclusionUntilTheNextTerm() {
         ReplicatedLog log = Logs.follower(3, entries(1, 1));
 
         log.receive(peer("l"), new Distrusted(3, 3, new UUID(0, 1), 1_200), 0);
@@ -207,7 +207,7 @@ class LogReplicationTest {
     }
 
     @Test
-    void anAcknowledgementBehindTheEndOfTheLogIsDamageToo() {
+    void acknowledgementBeyondTheEndOfTheLogIsTreatedAsCorruption() {
         ReplicatedLog log = leader(3, List.of(), first);
 
         List<Effect> effects = log.receive(peer("a"), new Matched(3, 1, 9), 0);
@@ -218,7 +218,7 @@ class LogReplicationTest {
 
     /** A conflict after lost pipelined messages is not data loss, although its hint is below the match index. */
     @Test
-    void aConflictBehindWhatMatchedIsNoDamage() {
+    void conflictAfterTheMatchIndexIsNotTreatedAsDataLoss() {
         ReplicatedLog log = leader(3, entries(1, 1, 1, 2, 2), first);
         log.receive(peer("a"), new Mismatched(3, 1, id(2, 1)), 0);
         log.receive(peer("a"), new Matched(3, 2, 2), 0);
@@ -250,7 +250,7 @@ class LogReplicationTest {
     }
 
     @Test
-    void commitNewsGoesToAnIdleFollowerWithin10Milliseconds() {
+    void idleFollowerReceivesANewCommitIndexWithin10Milliseconds() {
         ReplicatedLog log = leader(3, List.of(), first);
         log.receive(peer("a"), new Matched(3, 1, 1), 0);
         log.receive(peer("b"), new Matched(3, 1, 1), 0);
@@ -265,13 +265,13 @@ class LogReplicationTest {
     }
 
     @Test
-    void commitNewsGoesAtOnceWhereAReadWaits() {
+    void followerWithAPendingReadReceivesTheCommitIndexAtOnce() {
         ReplicatedLog log = leader(3, List.of(), first);
         log.receive(peer("a"), new Matched(3, 1, 1), 0);
         log.receive(peer("b"), new Matched(3, 1, 1), 0);
 
-        List<Effect> effects = log.readIndex(peer("a"), new ReadIndex(Logs.LIFE, 1), 0);
-        List<Effect> again = log.readIndex(peer("a"), new ReadIndex(Logs.LIFE, 2), 0);
+        List<Effect> effects = log.readIndex(peer("a"), new ReadIndex(Logs.GATEWAY_ID, 1), 0);
+        List<Effect> again = log.readIndex(peer("a"), new ReadIndex(Logs.GATEWAY_ID, 2), 0);
 
         assertThat(sentAppend(effects, "a").commit()).isEqualTo(1);
         assertThat(sent(effects, "b", AppendEntries.class)).isEmpty();
@@ -279,7 +279,7 @@ class LogReplicationTest {
     }
 
     @Test
-    void commitNewsTravelsWithTheNextAppend() {
+    void commitIndexIsPiggybackedOnTheNextAppend() {
         ReplicatedLog log = leader(3, List.of(), first);
         log.receive(peer("a"), new Matched(3, 1, 1), 0);
         log.receive(peer("b"), new Matched(3, 1, 1), 0);
@@ -292,7 +292,7 @@ class LogReplicationTest {
     }
 
     @Test
-    void lostCommitNewsIsToldAgain() {
+    void unacknowledgedCommitIndexIsResent() {
         ReplicatedLog log = leader(3, List.of(), first);
         log.receive(peer("a"), new Matched(3, 1, 1), 0);
         log.receive(peer("b"), new Matched(3, 1, 1), 0);
@@ -305,7 +305,7 @@ class LogReplicationTest {
 
     /** A follower that was restarted has forgotten the commit index, and nothing tells the leader so. */
     @Test
-    void anIdleFollowerIsToldTheCommitIndexAgain() {
+    void commitIndexIsResentPeriodicallyToAnIdleFollower() {
         ReplicatedLog log = leader(3, List.of(), first);
         log.receive(peer("a"), new Matched(3, 1, 1), 0);
         log.receive(peer("b"), new Matched(3, 1, 1), 0);
@@ -327,7 +327,7 @@ class LogReplicationTest {
 
     /** A reply to an earlier message does not acknowledge the commit index sent after it. */
     @Test
-    void newsLostBehindAnAnsweredBatchIsToldAgain() {
+    void commitIndexIsResentIfOnlyAnEarlierAppendWasAcknowledged() {
         ReplicatedLog log = leader(3, List.of(), first);
         log.written(1, 0);
         log.receive(peer("a"), new Matched(3, 1, 1), 0);

@@ -91,10 +91,10 @@ class LogSnapshotTest {
     }
 
     @Test
-    void dropsNothingThatTheMachineIsStillToBeFed() {
+    void compactsNothingThatTheMachineHasNotYetReceived() {
         Recovered read = new Recovered(
                 peer("f").incarnation(),
-                Logs.LIFE,
+                Logs.GATEWAY_ID,
                 Ballot.NONE,
                 EntryId.NONE,
                 members("f", "l", "x"),
@@ -121,7 +121,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void theBaseNamesTheMembersInForceThere() {
+    void compactionRecordsTheConfigurationAtTheNewBase() {
         Members three = members("f", "l", "x");
         Members two = members("f", "l");
         List<Entry> entries = new ArrayList<>(entries(1, 1, 1));
@@ -138,7 +138,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void whatLiesInThePrefixMatches() {
+    void appendThatStartsInTheCompactedPrefixMatches() {
         ReplicatedLog log = committed(entries(1, 1, 1, 1, 1), 4, 0);
         log.compact(held(3, 1), 0);
 
@@ -171,7 +171,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void feedsEntriesOnceTheFollowerHasTheSnapshot() {
+    void resumesReplicationOnceTheFollowerHasTheSnapshot() {
         ReplicatedLog log = leaderThatDropped(3);
         long sequence = offer(mismatch(log, "a", EntryId.NONE, 0)).sequence();
 
@@ -193,7 +193,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void aSilentFollowerWhoseNextEntryIsGoneIsAskedAtTheBase() {
+    void silentFollowerWhoseNextEntryIsCompactedIsProbedAtTheBase() {
         ReplicatedLog log = leaderThatDropped(3);
 
         List<Effect> effects = log.wake(T / 10);
@@ -204,7 +204,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void keepsTheLogBehindASnapshotThatIsBeingPulled() {
+    void keepsTheEntriesAfterASnapshotThatIsBeingPulled() {
         ReplicatedLog log = leaderThatDropped(3);
         mismatch(log, "a", EntryId.NONE, 0);
         log.pulled(peer("a"), 3, 0);
@@ -219,7 +219,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void atTheBoundWhatWasKeptForASilentFollowerIsLetGo() {
+    void fullLogReleasesTheEntriesKeptForASilentFollower() {
         ReplicatedLog log = leaderThatDropped(3, 600);
         mismatch(log, "a", EntryId.NONE, 0);
         log.pulled(peer("a"), 3, 0);
@@ -275,7 +275,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void whoDoesNotPullHoldsUpNothingHoweverOftenItSpeaks() {
+    void followerThatRepliesButDoesNotPullDoesNotBlockCompaction() {
         ReplicatedLog log = leaderThatDropped(3);
         mismatch(log, "a", EntryId.NONE, 0);
         log.pulled(peer("a"), 3, 0);
@@ -290,7 +290,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void asksForASnapshotNowAndThenWhileTheLogIsFull() {
+    void requestsASnapshotPeriodicallyWhileTheLogIsFull() {
         ReplicatedLog log = leaderThatDropped(3, 500);
 
         List<Effect> first = log.propose(Logs.GATEWAY, Logs.propose(1, 300, 1), new Moment(1, 1));
@@ -303,7 +303,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void whoPulledAsAFollowerThatKeepsPaceHoldsUpNothing() {
+    void snapshotPullByACaughtUpFollowerDoesNotBlockCompaction() {
         ReplicatedLog log = leaderThatDropped(3);
         log.receive(peer("a"), new Matched(2, 1, 6), 0);
         log.pulled(peer("a"), 3, 0);
@@ -316,7 +316,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void asksWhereItIsWhenWhatWasOfferedCanNoLongerBeRead() {
+    void probesTheFollowerAgainWhenTheOfferedSnapshotBecomesUnreadable() {
         ReplicatedLog log = leaderThatDropped(3);
         mismatch(log, "a", EntryId.NONE, 0);
         log.lost(held(3, 1).id());
@@ -341,9 +341,9 @@ class LogSnapshotTest {
     }
 
     @Test
-    void withoutASnapshotTheOperatorIsTold() {
+    void warnsIfAFollowerNeedsCompactedEntriesAndNoSnapshotExists() {
         Recovered read = new Recovered(
-                peer("l").incarnation(), Logs.LIFE, Ballot.NONE, id(3, 1), members("a", "b", "l"), List.of());
+                peer("l").incarnation(), Logs.GATEWAY_ID, Ballot.NONE, id(3, 1), members("a", "b", "l"), List.of());
         ReplicatedLog log = new ReplicatedLog(peer("l"), Logs.settings(), read);
         log.fence(2, 1, 0);
         log.lead(2, new Moment(0, 0));
@@ -356,7 +356,7 @@ class LogSnapshotTest {
     @Test
     void offersNoSnapshotThatEndsBeforeItsLogBegins() {
         Recovered read = new Recovered(
-                peer("l").incarnation(), Logs.LIFE, Ballot.NONE, id(5, 1), members("a", "b", "l"), List.of());
+                peer("l").incarnation(), Logs.GATEWAY_ID, Ballot.NONE, id(5, 1), members("a", "b", "l"), List.of());
         ReplicatedLog log = new ReplicatedLog(peer("l"), Logs.settings(), read);
         log.machineReady(5);
         log.fence(2, 1, 0);
@@ -371,7 +371,7 @@ class LogSnapshotTest {
     // ---- a follower
 
     @Test
-    void pullsWhatIsOfferedAndSaysWhereItIs() {
+    void followerFetchesAnOfferedSnapshotAndRepliesWithItsPosition() {
         ReplicatedLog log = committed(entries(1, 1, 1, 1), 2, 0);
 
         List<Effect> effects = log.receive(peer("l"), new SnapshotOffer(1, 7, held(9, 1)), 0);
@@ -381,7 +381,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void pullsNothingThatIsCommittedHere() {
+    void followerDoesNotFetchASnapshotAtOrBelowItsCommitIndex() {
         ReplicatedLog log = committed(entries(1, 1, 1, 1), 3, 0);
 
         List<Effect> effects = log.receive(peer("l"), new SnapshotOffer(1, 7, held(3, 1)), 0);
@@ -402,7 +402,7 @@ class LogSnapshotTest {
     }
 
     @Test
-    void refusesAnOfferOfAnEarlierTermAndTellsElectionOfALaterOne() {
+    void refusesAnOfferOfAnEarlierTermAndReportsALaterTermToElection() {
         ReplicatedLog log = Logs.follower(5, entries(1, 1));
 
         List<Effect> earlier = log.receive(peer("l"), new SnapshotOffer(4, 7, held(9, 1)), 0);
@@ -422,7 +422,7 @@ class LogSnapshotTest {
     private static ReplicatedLog leaderThatDropped(long base, long logBytes) {
         Recovered read = new Recovered(
                 peer("l").incarnation(),
-                Logs.LIFE,
+                Logs.GATEWAY_ID,
                 Ballot.NONE,
                 EntryId.NONE,
                 members("a", "b", "l"),
@@ -458,7 +458,12 @@ class LogSnapshotTest {
 
     private static Base base(EntryId last) {
         return new Base(
-                Logs.LIFE, peer("f").incarnation(), members("f", "l", "x"), members("f", "l", "x"), Ballot.NONE, last);
+                Logs.GATEWAY_ID,
+                peer("f").incarnation(),
+                members("f", "l", "x"),
+                members("f", "l", "x"),
+                Ballot.NONE,
+                last);
     }
 
     private static SnapshotOffer offer(List<Effect> effects) {

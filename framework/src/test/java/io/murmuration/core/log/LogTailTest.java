@@ -39,7 +39,7 @@ class LogTailTest {
     }
 
     @Test
-    void slicesByBytesButNeverToNothing() {
+    void sliceIsBoundedByBytesButHoldsAtLeastOneEntry() {
         LogTail tail = Logs.tail(EntryId.NONE, entries(1, 1, 1, 1, 1));
         long size = tail.entry(1).size();
 
@@ -60,7 +60,7 @@ class LogTailTest {
     }
 
     @Test
-    void whatWasLongAgoIsThereAsItWas() {
+    void oldEntriesAreStoredEncodedAndReadBackUnchanged() {
         LogTail tail = Logs.tail(EntryId.NONE, List.of());
         List<Entry> all = new ArrayList<>();
         for (long index = 1; tail.bytes() < 5 * settings().recentBytes(); index++) {
@@ -82,7 +82,7 @@ class LogTailTest {
     }
 
     @Test
-    void whatIsAppliedIsKeptAsBytesAlone() {
+    void appliedEntriesAreKeptOnlyInEncodedForm() {
         LogTail tail = Logs.tail(EntryId.NONE, List.of());
         append(tail, 4_000);
         Entry applied = tail.entry(3);
@@ -112,7 +112,7 @@ class LogTailTest {
     }
 
     @Test
-    void aLogThatEmptiesKeepsNoRoom() {
+    void emptiedLogReleasesItsMemory() {
         LogTail tail = Logs.tail(EntryId.NONE, List.of());
         append(tail, 8 << 20);
         tail.dropTo(tail.indexBefore(tail.lastIndex(), 4 << 20));
@@ -179,8 +179,8 @@ class LogTailTest {
             return new Entry(id(index, term), random.nextLong(), new Payload.NoOp());
         }
         if (kind < 20) {
-            UUID life = new UUID(random.nextLong(), random.nextLong());
-            return new Entry(id(index, term), random.nextLong(), new Payload.OpenSession(life, "n" + kind));
+            UUID gatewayId = new UUID(random.nextLong(), random.nextLong());
+            return new Entry(id(index, term), random.nextLong(), new Payload.OpenSession(gatewayId, "n" + kind));
         }
         byte[] bytes = new byte[random.nextInt(kind == 20 ? 2 << 20 : kind < 100 ? 50_000 : 300)];
         random.nextBytes(bytes);

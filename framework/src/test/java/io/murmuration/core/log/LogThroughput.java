@@ -169,10 +169,10 @@ public final class LogThroughput {
         public void confirmRead(Effect.ConfirmRead effect) {}
 
         @Override
-        public void logPulse(Effect.LogPulse effect) {}
+        public void logHealth(Effect.LogPulse effect) {}
 
         @Override
-        public void handOver(Effect.HandOver effect) {}
+        public void transferStep(Effect.HandOver effect) {}
 
         @Override
         public void warn(Effect.Warn effect) {

@@ -2,21 +2,21 @@ package io.murmuration.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse.TicketIssued;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Control;
+import io.murmuration.core.model.ClientRpc.ControlReply;
 import io.murmuration.core.model.ClientRpc.Proposal;
-import io.murmuration.core.model.ClientRpc.Ruled;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.core.model.Ruling.StillWanted;
 import io.murmuration.core.model.Ticket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -32,10 +32,10 @@ public final class Logs {
     public static final Duration T = Duration.ofMillis(500);
 
     /** The instance id of the tests' Gateway. */
-    public static final UUID LIFE = new UUID(7, 7);
+    public static final UUID GATEWAY_ID = new UUID(7, 7);
 
     /** The tests' Gateway. */
-    public static final Peer GATEWAY = new Peer("g", LIFE);
+    public static final Peer GATEWAY = new Peer("g", GATEWAY_ID);
 
     private Logs() {}
 
@@ -82,7 +82,7 @@ public final class Logs {
     }
 
     public static ReplicatedLog closed(String self, Members members, EntryId base, List<Entry> recovered) {
-        Recovered read = new Recovered(peer(self).incarnation(), LIFE, Ballot.NONE, base, members, recovered);
+        Recovered read = new Recovered(peer(self).incarnation(), GATEWAY_ID, Ballot.NONE, base, members, recovered);
         ReplicatedLog log = new ReplicatedLog(peer(self), settings(), read);
         assertThat(log.machineReady(base.index())).isEmpty();
         return log;
@@ -98,7 +98,7 @@ public final class Logs {
     /** A follower that has committed up to an index, and whose Machine has applied as much. */
     public static ReplicatedLog committed(List<Entry> entries, long commit, long tailBytes) {
         Recovered read = new Recovered(
-                peer("f").incarnation(), LIFE, Ballot.NONE, EntryId.NONE, members("f", "l", "x"), entries);
+                peer("f").incarnation(), GATEWAY_ID, Ballot.NONE, EntryId.NONE, members("f", "l", "x"), entries);
         ReplicatedLog log = new ReplicatedLog(peer("f"), new LogSettings(T, 64 << 20, tailBytes), read);
         log.machineReady(0);
         log.fence(1, 1, 0);
@@ -122,25 +122,26 @@ public final class Logs {
         return new LogRpc.AppendEntries(term, sequence, previous, entries, commit);
     }
 
-    public static ClientRpc.Propose propose(long batch, int bytes, long... serials) {
+    public static ClientRpc.Propose propose(long batch, int bytes, long... sequences) {
         List<Proposal> proposals = new ArrayList<>();
-        for (long serial : serials) {
-            proposals.add(new Proposal(serial, command(bytes)));
+        for (long sequenceNumber : sequences) {
+            proposals.add(new Proposal(sequenceNumber, command(bytes)));
         }
-        return new ClientRpc.Propose(LIFE, batch, 1, 1, proposals);
+        return new ClientRpc.Propose(GATEWAY_ID, batch, 1, 1, proposals);
     }
 
     /** Submits an admin request, confirms it when the leader asks, and returns the response to the second copy. */
-    public static List<Effect> ordered(ReplicatedLog log, long id, Order order, Moment at) {
-        List<Effect> first = log.control(GATEWAY, new Control(LIFE, id, order, 10_000, null), at);
-        return log.control(GATEWAY, new Control(LIFE, id, order, 10_000, ticket(first)), at);
+    public static List<Effect> ordered(ReplicatedLog log, long id, AdminRequest adminRequest, Moment at) {
+        List<Effect> first = log.control(GATEWAY, new Control(GATEWAY_ID, id, adminRequest, 10_000, null), at);
+        return log.control(GATEWAY, new Control(GATEWAY_ID, id, adminRequest, 10_000, ticket(first)), at);
     }
 
     /** The ticket that the leader issued for an admin request, or null. */
     public static @Nullable Ticket ticket(List<Effect> effects) {
         return answers(effects).stream()
-                .filter(answer -> answer instanceof Ruled ruled && ruled.ruling() instanceof StillWanted)
-                .map(answer -> ((StillWanted) ((Ruled) answer).ruling()).ticket())
+                .filter(answer ->
+                        answer instanceof ControlReply controlReply && controlReply.response() instanceof TicketIssued)
+                .map(answer -> ((TicketIssued) ((ControlReply) answer).response()).ticket())
                 .findFirst()
                 .orElse(null);
     }

@@ -9,10 +9,10 @@ import static io.murmuration.core.log.Logs.one;
 import static io.murmuration.core.log.Logs.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.model.JournalPrefix;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.storage.JournalPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,8 +22,8 @@ class MetadataWritesTest {
 
     private final ReplicatedLog log = ActivatedLogs.leader();
 
-    private List<Effect> command(long serial, long now) {
-        log.propose(Logs.GATEWAY, Logs.propose(serial, 8, serial), new Moment(now, 1_000));
+    private List<Effect> command(long sequenceNumber, long now) {
+        log.propose(Logs.GATEWAY, Logs.propose(sequenceNumber, 8, sequenceNumber), new Moment(now, 1_000));
         List<Effect> effects = new ArrayList<>(log.flush(now));
         effects.addAll(log.written(one(effects, Effect.Write.class).sequence(), now));
         effects.addAll(
@@ -35,8 +35,8 @@ class MetadataWritesTest {
     @Test
     void underLoadTheCommitIndexSharesAWriteWithEntries() {
         List<Effect> effects = new ArrayList<>();
-        for (int serial = 1; serial <= 1_000; serial++) {
-            effects.addAll(command(serial, serial * T / 100));
+        for (int sequenceNumber = 1; sequenceNumber <= 1_000; sequenceNumber++) {
+            effects.addAll(command(sequenceNumber, sequenceNumber * T / 100));
         }
 
         assertThat(all(effects, Effect.Write.class)).hasSize(1_000);

@@ -1,7 +1,7 @@
 package io.murmuration.core.log;
 
 import static io.murmuration.core.log.LogLeaderTest.notLeader;
-import static io.murmuration.core.log.Logs.LIFE;
+import static io.murmuration.core.log.Logs.GATEWAY_ID;
 import static io.murmuration.core.log.Logs.answers;
 import static io.murmuration.core.log.Logs.peer;
 import static io.murmuration.core.log.Logs.propose;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** A slow leader logs neither retries of commands that it still holds nor queued commands that were given up on. */
 final class ProposalRetryTest {
     private static final Moment START = new Moment(0, 1_000);
-    private static final UUID OTHER_LIFE = new UUID(8, 8);
+    private static final UUID OTHER_GATEWAY_ID = new UUID(8, 8);
 
     private final ReplicatedLog log = Logs.leader(3, List.of(), new ArrayList<>());
 
@@ -50,7 +50,7 @@ final class ProposalRetryTest {
     }
 
     @Test
-    void aDeposedLeaderAnswersTheRetryForTheEntryThatItStandsFor() {
+    void deposedLeaderAnswersARetryWithTheStatusOfTheOriginalCommand() {
         send(propose(1, 8, 1, 2, 3));
         log.flush(0);
         send(propose(2, 8, 4));
@@ -65,7 +65,7 @@ final class ProposalRetryTest {
     }
 
     @Test
-    void refusesTheEarlierMessageAlsoIfItArrivesLastAndNoneThatArrivesTwice() {
+    void retrySupersedesAnEarlierBatchThatArrivesLateAndDuplicatesAreIgnored() {
         send(propose(2, 8, 1));
 
         assertThat(send(propose(1, 8, 1))).containsExactly(replaced(1, 1L));
@@ -89,34 +89,34 @@ final class ProposalRetryTest {
     void keepsGatewaysApart() {
         send(propose(1, 8, 1));
 
-        assertThat(send(new Propose(OTHER_LIFE, 2, 2, 1, propose(2, 8, 1).proposals())))
+        assertThat(send(new Propose(OTHER_GATEWAY_ID, 2, 2, 1, propose(2, 8, 1).proposals())))
                 .isEmpty();
-        send(new Propose(OTHER_LIFE, 3, 2, 2, propose(3, 8, 2).proposals()));
+        send(new Propose(OTHER_GATEWAY_ID, 3, 2, 2, propose(3, 8, 2).proposals()));
 
         assertThat(answers(log.fence(4, 1, 0)))
                 .containsExactly(
                         notLeader(1, null, true, 1L),
-                        new Refused(OTHER_LIFE, 3, List.of(2L), Refusal.NOT_LEADER, null, true));
+                        new Refused(OTHER_GATEWAY_ID, 3, List.of(2L), Refusal.NOT_LEADER, null, true));
     }
 
     @Test
-    void dropsQueuedCommandsBelowTheLowestSerialThatIsWaitedFor() {
+    void dropsQueuedCommandsBelowTheLowestPendingSequenceNumber() {
         send(propose(1, 8, 1));
         log.flush(0);
         send(propose(2, 8, 2, 3));
         send(propose(3, 8, 4));
 
-        send(new Propose(LIFE, 4, 1, 4, propose(4, 8, 5).proposals()));
+        send(new Propose(GATEWAY_ID, 4, 1, 4, propose(4, 8, 5).proposals()));
 
         assertThat(commitAll()).containsExactly(1L, 4L, 5L);
     }
 
     private List<ClientRpc> send(Propose message) {
-        return answers(log.propose(new Peer("g", message.life()), message, START));
+        return answers(log.propose(new Peer("g", message.gatewayId()), message, START));
     }
 
-    private static ClientRpc replaced(long batch, Long... serials) {
-        return new Refused(LIFE, batch, List.of(serials), Refusal.OVERLOADED, "l", true);
+    private static ClientRpc replaced(long batch, Long... sequences) {
+        return new Refused(GATEWAY_ID, batch, List.of(sequences), Refusal.OVERLOADED, "l", true);
     }
 
     /** Commits all that waits, and returns the sequence numbers of the commands in the log. */
@@ -128,12 +128,12 @@ final class ProposalRetryTest {
             log.receive(peer("b"), new Matched(3, 1, last), 0);
             assertThat(log.commit()).isEqualTo(last);
         }
-        List<Long> serials = new ArrayList<>();
+        List<Long> sequences = new ArrayList<>();
         for (long index = 1; index <= log.last().index(); index++) {
             if (log.entry(index).payload() instanceof Payload.Proposed proposed) {
-                serials.add(proposed.serial());
+                sequences.add(proposed.sequence());
             }
         }
-        return serials;
+        return sequences;
     }
 }

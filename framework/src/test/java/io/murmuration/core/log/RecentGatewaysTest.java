@@ -28,14 +28,14 @@ final class RecentGatewaysTest {
         assertThat(Till.fresh().committed(List.of(entry), true)).contains(new Unaddressed(session, REFUSAL));
         assertThat(log.unaddressed(session, REFUSAL))
                 .containsExactly(new Effect.Answer(
-                        Logs.GATEWAY.node(), new ClientRpc.Outcomes(PROPOSE.life(), session, List.of(REFUSAL))));
+                        Logs.GATEWAY.node(), new ClientRpc.Outcomes(PROPOSE.gatewayId(), session, List.of(REFUSAL))));
     }
 
     @Test
     void keepsOnlyTheLatestSessions() {
         RecentGateways gateways = new RecentGateways();
         for (long session = 1; session <= RecentGateways.SESSIONS_MAX + 1; session++) {
-            gateways.heard("n1", new ClientRpc.Propose(PROPOSE.life(), 1, session, 1, PROPOSE.proposals()));
+            gateways.heard("n1", new ClientRpc.Propose(PROPOSE.gatewayId(), 1, session, 1, PROPOSE.proposals()));
         }
 
         assertThat(gateways.answer(1, REFUSAL)).isEmpty();

@@ -5,6 +5,8 @@ import static io.murmuration.core.log.Logs.peer;
 import static io.murmuration.core.log.Logs.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Entry;
@@ -15,10 +17,8 @@ import io.murmuration.core.model.LogRpc.LevelConfirmed;
 import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.LogRpc.TypesKnown;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.core.model.Ruling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ class VersionActivationTest {
         ReplicatedLog log = new ReplicatedLog(
                 peer(self),
                 new LogSettings(Logs.T, 64 << 20, 0, false, command -> true, Set.of(), capabilities),
-                new Recovered(peer(self).incarnation(), Logs.LIFE, Ballot.NONE, EntryId.NONE, members, entries));
+                new Recovered(peer(self).incarnation(), Logs.GATEWAY_ID, Ballot.NONE, EntryId.NONE, members, entries));
         log.machineReady(0);
         log.fence(TERM, 1, 0);
         return log;
@@ -225,7 +225,7 @@ class VersionActivationTest {
 
     /** A leader at version 1 whose learner c has caught up, and has announced nothing. */
     private static ReplicatedLog adding(ReplicatedLog log, long request) {
-        Logs.ordered(log, request, new Order.AddMembers(List.of("c")), new Moment(0, 1_000));
+        Logs.ordered(log, request, new AdminRequest.AddMembers(List.of("c")), new Moment(0, 1_000));
         log.members().met(peer("c"), new Moment(0, 1_000));
         acknowledge(log, "a", "b", "c");
         assertThat(members(log).learners()).containsExactly(peer("c"));
@@ -239,9 +239,10 @@ class VersionActivationTest {
         acknowledge(log, "c");
 
         assertThat(answers(acknowledge(log, "a", "b")))
-                .map(answer -> ((ClientRpc.Ruled) answer).ruling())
-                .containsExactly(new Ruling.Declined("c has a state machine of version 0, but the group has activated"
-                        + " machine version 1. Deploy a release with version 1 or higher there, then retry."));
+                .map(answer -> ((ClientRpc.ControlReply) answer).response())
+                .containsExactly(
+                        new AdminResponse.Declined("c has a state machine of version 0, but the group has activated"
+                                + " machine version 1. Deploy a release with version 1 or higher there, then retry."));
         assertThat(members(log)).isEqualTo(AT_ONE);
 
         announce(adding(log, 2), "c", LEVEL, 1);

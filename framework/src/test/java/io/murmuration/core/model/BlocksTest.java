@@ -43,7 +43,7 @@ class BlocksTest {
     }
 
     @Test
-    void sharesWhatFitsAndWhatLiesWhollyInASlice() {
+    void sliceSharesTheArraysThatItCoversCompletely() {
         byte[] first = {1, 2};
         byte[] second = {3, 4};
         byte[] third = {5, 6};
@@ -55,7 +55,7 @@ class BlocksTest {
     }
 
     @Test
-    void isWhatItsBytesAreHoweverTheyAreCut() {
+    void equalityChecksumAndSlicesDoNotDependOnBlockBoundaries() {
         long seed = Long.getLong("murmuration.seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 500; round++) {
@@ -108,7 +108,7 @@ class BlocksTest {
     }
 
     @Test
-    void takesUpLittleForLittleAndFewBlocksForMuch() {
+    void builderAllocatesLittleForSmallInputAndFewBlocksForLargeInput() {
         Blocks.Builder builder = new Blocks.Builder(Long.MAX_VALUE);
         builder.add(1);
         assertThat(builder.build().arrays()).containsExactly(new byte[] {1});
@@ -123,7 +123,7 @@ class BlocksTest {
     }
 
     @Test
-    void stopsWhoBuildsMoreThanTheBound() {
+    void builderThrowsBeyondItsSizeLimit() {
         Blocks.Builder builder = new Blocks.Builder(3);
         builder.add(new byte[5], 1, 3);
 

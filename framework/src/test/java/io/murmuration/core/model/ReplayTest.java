@@ -10,6 +10,7 @@ import io.murmuration.core.model.StoreRecord.Founded;
 import io.murmuration.core.model.StoreRecord.PrefixDropped;
 import io.murmuration.core.model.StoreRecord.Prepared;
 import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
+import io.murmuration.core.model.storage.LastBallot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -23,7 +24,7 @@ class ReplayTest {
     private static final UUID GROUP = new UUID(2, 2);
     private static final Peer ME = new Peer("n1", SELF);
     private static final Peer OTHER = new Peer("n2", new UUID(3, 3));
-    private static final Members FOUNDERS = Members.voting(List.of(ME, OTHER));
+    private static final Members INITIAL_MEMBERS = Members.voting(List.of(ME, OTHER));
     private static final Members LATER = Members.voting(List.of(ME));
 
     private static Entry entry(long index, long term) {
@@ -44,7 +45,7 @@ class ReplayTest {
     }
 
     private static Base base(long index, long term, Ballot ballot) {
-        return new Base(GROUP, SELF, FOUNDERS, LATER, ballot, new EntryId(index, term));
+        return new Base(GROUP, SELF, INITIAL_MEMBERS, LATER, ballot, new EntryId(index, term));
     }
 
     private static Recovered replayed(StoreRecord... records) {
@@ -60,14 +61,14 @@ class ReplayTest {
     }
 
     @Test
-    void anEmptyJournalSaysNothing() {
+    void emptyJournalRecoversNothing() {
         assertThat(replayed()).isEqualTo(Recovered.NOTHING);
     }
 
     @Test
-    void tellsWhoWeAreAndTheFounders() {
-        assertThat(replayed(new Prepared(SELF), new Founded(GROUP, FOUNDERS)))
-                .isEqualTo(new Recovered(SELF, GROUP, Ballot.NONE, EntryId.NONE, FOUNDERS, List.of()));
+    void recoversTheIncarnationGroupAndInitialMembers() {
+        assertThat(replayed(new Prepared(SELF), new Founded(GROUP, INITIAL_MEMBERS)))
+                .isEqualTo(new Recovered(SELF, GROUP, Ballot.NONE, EntryId.NONE, INITIAL_MEMBERS, List.of()));
     }
 
     @Test
@@ -75,14 +76,15 @@ class ReplayTest {
         assertThatThrownBy(() -> replayed(new Prepared(SELF), new Prepared(new UUID(9, 9))))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("two journals are mixed");
-        assertThatThrownBy(() -> replayed(new Founded(GROUP, FOUNDERS), new Founded(new UUID(9, 9), FOUNDERS)))
+        assertThatThrownBy(() ->
+                        replayed(new Founded(GROUP, INITIAL_MEMBERS), new Founded(new UUID(9, 9), INITIAL_MEMBERS)))
                 .isInstanceOf(InvariantViolation.class);
         assertThatThrownBy(() -> replayed(new Prepared(new UUID(9, 9)), new PrefixDropped(base(1, 1, Ballot.NONE))))
                 .isInstanceOf(InvariantViolation.class);
     }
 
     @Test
-    void takesTheLaterBallot() {
+    void recoversTheLatestTermAndVote() {
         Ballot voted = new Ballot(5, OTHER);
 
         assertThat(replayed(ballot(4), new BallotCast(voted)).ballot()).isEqualTo(voted);
@@ -91,14 +93,14 @@ class ReplayTest {
     }
 
     @Test
-    void entriesReplaceWhatStoodThere() {
+    void laterEntriesOverwriteThoseAtTheSameIndex() {
         Recovered recovered = replayed(ballot(3), appended(1, 5, 1), appended(3, 3, 2), appended(4, 6, 3));
 
         assertThat(ids(recovered)).containsExactly("1@1", "2@1", "3@2", "4@3", "5@3", "6@3");
     }
 
     @Test
-    void entriesThatReplaceAreTheEndOfTheLog() {
+    void overwritingEntriesTruncatesTheRestOfTheLog() {
         assertThat(ids(replayed(ballot(3), appended(1, 5, 1), appended(2, 2, 2))))
                 .containsExactly("1@1", "2@2");
         assertThat(ids(replayed(ballot(3), appended(1, 5, 1), appended(1, 1, 2))))
@@ -128,35 +130,41 @@ class ReplayTest {
     }
 
     @Test
-    void refusesEntriesOfATermWithoutItsBallot() {
+    void refusesEntriesOfATermAboveThePersistedTerm() {
         assertThatThrownBy(() -> replayed(ballot(1), appended(1, 1, 2)))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("no ballot above term 1");
     }
 
     @Test
-    void aBaseSetsAllThatDeletedRecordsSaid() {
+    void baseRecordRestoresEverythingThatDeletedRecordsHeld() {
         Ballot voted = new Ballot(4, OTHER);
 
         Recovered recovered = replayed(new PrefixDropped(base(10, 3, voted)), appended(11, 12, 4));
 
         assertThat(recovered)
                 .isEqualTo(new Recovered(
-                        SELF, GROUP, voted, new EntryId(10, 3), FOUNDERS, LATER, List.of(entry(11, 4), entry(12, 4))));
+                        SELF,
+                        GROUP,
+                        voted,
+                        new EntryId(10, 3),
+                        INITIAL_MEMBERS,
+                        LATER,
+                        List.of(entry(11, 4), entry(12, 4))));
     }
 
     @Test
-    void theFoundersOutliveCompactionAndSnapshots() {
+    void initialMembersSurviveCompactionAndSnapshots() {
         Replay both = new Replay();
-        both.add(new Founded(GROUP, FOUNDERS));
+        both.add(new Founded(GROUP, INITIAL_MEMBERS));
         both.add(new SnapshotInstalled(base(10, 3, ballot(3).ballot()), null));
         Recovered whole = both.result();
         Recovered shortened = replayed(new PrefixDropped(base(10, 3, ballot(3).ballot())));
 
-        assertThat(whole.founded()).isEqualTo(FOUNDERS);
+        assertThat(whole.founded()).isEqualTo(INITIAL_MEMBERS);
         assertThat(whole.members()).isEqualTo(LATER);
-        assertThat(shortened.founded()).isEqualTo(FOUNDERS);
-        assertThat(shortened.withoutEntries().founded()).isEqualTo(FOUNDERS);
+        assertThat(shortened.founded()).isEqualTo(INITIAL_MEMBERS);
+        assertThat(shortened.withoutEntries().founded()).isEqualTo(INITIAL_MEMBERS);
     }
 
     @Test
@@ -180,7 +188,7 @@ class ReplayTest {
     }
 
     @Test
-    void aBaseNeverLowersTheBallot() {
+    void baseRecordNeverLowersTheTermAndVote() {
         Ballot later = new Ballot(7, OTHER);
 
         assertThat(replayed(
@@ -193,7 +201,7 @@ class ReplayTest {
     }
 
     @Test
-    void refusesABaseThatFitsNothing() {
+    void refusesABaseThatDoesNotMatchTheLog() {
         StoreRecord entries = appended(1, 5, 2);
 
         assertThatThrownBy(() -> replayed(ballot(2), entries, new PrefixDropped(base(6, 2, new Ballot(2, null)))))
@@ -223,7 +231,7 @@ class ReplayTest {
     }
 
     @Test
-    void anInstalledSnapshotReplacesTheLogUnlessItSaysOtherwise() {
+    void installedSnapshotThatRetainsNoEntriesReplacesTheLog() {
         Ballot ballot = new Ballot(6, null);
 
         Recovered recovered = replayed(ballot(2), appended(1, 9, 2), new SnapshotInstalled(base(5, 4, ballot), null));
@@ -234,7 +242,7 @@ class ReplayTest {
     }
 
     @Test
-    void replayObeysWhatAnInstalledSnapshotKept() {
+    void keepsExactlyTheEntriesThatAnInstalledSnapshotRetained() {
         SnapshotInstalled installed = new SnapshotInstalled(base(5, 2, new Ballot(2, null)), new EntryId(7, 2));
 
         assertThat(ids(replayed(ballot(2), appended(1, 9, 2), installed))).containsExactly("6@2", "7@2");
@@ -243,14 +251,14 @@ class ReplayTest {
     }
 
     @Test
-    void replayDoesNotJudgeTheBaseOfAnInstalledSnapshotAnew() {
+    void doesNotRecheckTheBaseOfAnInstalledSnapshotAgainstTheLog() {
         SnapshotInstalled installed = new SnapshotInstalled(base(5, 1, new Ballot(2, null)), new EntryId(7, 2));
 
         assertThat(ids(replayed(ballot(2), appended(1, 9, 2), installed))).containsExactly("6@2", "7@2");
     }
 
     @Test
-    void refusesASnapshotThatKeepsWhatIsNotThere() {
+    void refusesASnapshotRecordThatRetainsMissingEntries() {
         Base base = base(5, 2, new Ballot(2, null));
 
         assertThatThrownBy(() -> replayed(ballot(2), appended(1, 6, 2), new SnapshotInstalled(base, new EntryId(7, 2))))
@@ -287,7 +295,7 @@ class ReplayTest {
     }
 
     private static List<StoreRecord> randomJournal(Random random) {
-        List<StoreRecord> journal = new ArrayList<>(List.of(new Prepared(SELF), new Founded(GROUP, FOUNDERS)));
+        List<StoreRecord> journal = new ArrayList<>(List.of(new Prepared(SELF), new Founded(GROUP, INITIAL_MEMBERS)));
         LastBallot order = new LastBallot(Ballot.NONE);
         List<Long> terms = new ArrayList<>();
         long term = 1;
@@ -332,7 +340,7 @@ class ReplayTest {
 
         Recovered recovered = replayed(
                 new StoreRecord.Prepared(SELF),
-                new StoreRecord.Founded(GROUP, FOUNDERS),
+                new StoreRecord.Founded(GROUP, INITIAL_MEMBERS),
                 ballot(1),
                 appended(1, 3, 1),
                 new StoreRecord.CommitNoted(3),

@@ -71,7 +71,7 @@ class StartingPointTest {
     }
 
     @Test
-    void theFoundersAreThoseOfTheJournalAlsoBehindAnAdoptedSnapshot() {
+    void initialMembersComeFromTheJournalEvenAfterAdoptingASnapshot() {
         Members later = Members.voting(List.of(new Peer("n2", new UUID(3, 3))));
         SnapshotInstalled adopted =
                 new SnapshotInstalled(new Base(GROUP, SELF.incarnation(), MEMBERS, later, BALLOT, at(9, 2)), null);
@@ -93,7 +93,7 @@ class StartingPointTest {
     }
 
     @Test
-    void theBallotOfALaterTermIsAdoptedFirst() {
+    void higherTermOfASnapshotIsPersistedBeforeItIsAdopted() {
         Ballot later = new Ballot(4, null);
 
         StartingPoint point = StartingPoint.of(journal(at(5, 1), 3), at(9, 4), MEMBERS);

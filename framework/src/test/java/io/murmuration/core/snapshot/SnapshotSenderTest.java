@@ -67,7 +67,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void readsTheBytesOnceForAllWhoPull() {
+    void loadsASnapshotOnceForAllReceivers() {
         assertThat(pull(N2, OLD, 0)).containsExactly(pulled(N2, OLD), new Effect.Load(OLD.id()));
         assertThat(pull(N3, OLD, 4)).containsExactly(pulled(N3, OLD));
 
@@ -77,7 +77,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void saysThatAnySnapshotButTheNewestIsGone() {
+    void repliesGoneToAPullOfAnySnapshotButTheNewest() {
         assertThat(pull(N2, NEW, 0)).containsExactly(gone(N2, NEW));
         Peer before = new Peer("n1", new UUID(7, 7));
         Held formerLife = new Held(new SnapshotId(before, 5, OLD.id().checksum()), OLD.last(), OLD.size());
@@ -87,7 +87,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void givesTheBytesBackWhenNobodyPulls() {
+    void releasesTheLoadedSnapshotWhenPullsStop() {
         pull(N2, OLD, 0);
         now += T;
         core.loaded(OLD.id(), SIX, now);
@@ -104,7 +104,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void sendsAnOlderOneToItsEndAndLetsTheNewerOneWait() {
+    void finishesSendingAnOlderSnapshotBeforeLoadingTheNewerOne() {
         pull(N2, OLD, 0);
         core.loaded(OLD.id(), SIX, now);
         newer();
@@ -120,7 +120,7 @@ class SnapshotSenderTest {
 
     /** A node that waits for a newer snapshot need not ask again, which matters because its retries back off. */
     @Test
-    void answersWhoWaitsAsSoonAsTheOneOnTheWayIsSilentForTooLong() {
+    void servesAWaitingReceiverOnceTheActiveOneTimesOut() {
         pull(N2, OLD, 0);
         core.loaded(OLD.id(), SIX, now);
         newer();
@@ -138,7 +138,7 @@ class SnapshotSenderTest {
 
     /** A delayed request arrives from a node that has since received the whole snapshot (found by seed 431). */
     @Test
-    void nobodyWaitsForOneThatHasItAllBecauseOfALateMessage() {
+    void latePullFromAFinishedReceiverDoesNotDelayTheNewerSnapshot() {
         pull(N2, OLD, 0);
         core.loaded(OLD.id(), SIX, now);
         pull(N2, OLD, 4);
@@ -152,7 +152,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void aLateMessageOfOneThatAskedForTheNewerOneHoldsNobodyUp() {
+    void latePullFromAReceiverThatMovedToTheNewerSnapshotDoesNotDelayIt() {
         small.receive(N2, new SnapshotPull(OLD.id(), 0), now);
         small.receive(N3, new SnapshotPull(OLD.id(), 0), now);
         small.loaded(OLD.id(), SIX, now);
@@ -165,7 +165,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void nobodyWaitsForOneThatWasSentTheLastPiece() {
+    void receiverThatWasSentTheLastChunkDoesNotDelayTheNewerSnapshot() {
         pull(N2, OLD, 0);
         core.loaded(OLD.id(), SIX, now);
         pull(N2, OLD, 4);
@@ -175,7 +175,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void waitsForWhoAskedLastAndNoLongerBecauseOfALateMessage() {
+    void latePullDoesNotExtendTheTimeoutOfTheActiveTransfer() {
         small.receive(N2, new SnapshotPull(OLD.id(), 0), now);
         small.receive(N3, new SnapshotPull(OLD.id(), 0), now);
         small.loaded(OLD.id(), SIX, now);
@@ -193,7 +193,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void aLateMessageTakesNothingFromOneThatIsOnTheWay() {
+    void latePullDoesNotAbortTheActiveTransfer() {
         small.receive(N2, new SnapshotPull(OLD.id(), 0), now);
         small.loaded(OLD.id(), SIX, now);
         small.receive(N2, new SnapshotPull(OLD.id(), 2), now);
@@ -207,7 +207,7 @@ class SnapshotSenderTest {
 
     /** It may have lost its download, and is treated like any other receiver once it makes progress. */
     @Test
-    void whoStartsOverAndGetsOnIsSentItToTheEnd() {
+    void receiverThatRestartsItsDownloadAndProgressesIsServedToTheEnd() {
         small.receive(N2, new SnapshotPull(OLD.id(), 0), now);
         small.loaded(OLD.id(), SIX, now);
         small.receive(N2, new SnapshotPull(OLD.id(), 4), now);
@@ -222,7 +222,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void tellsWhoWaitedThatWhatItWantsIsGone() {
+    void repliesGoneToAWaitingReceiverWhoseSnapshotWasSuperseded() {
         Held newest = held(12);
         pull(N2, OLD, 0);
         core.loaded(OLD.id(), SIX, now);
@@ -238,7 +238,7 @@ class SnapshotSenderTest {
 
     /** It restarted during its download and is offered the newer snapshot (found by seed 9254). */
     @Test
-    void whoAsksForANewerOneDoesNotWaitForItself() {
+    void receiverThatSwitchesToTheNewerSnapshotDoesNotWaitForItsOwnTransfer() {
         pull(N2, OLD, 0);
         core.loaded(OLD.id(), SIX, now);
         newer();
@@ -247,7 +247,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void aLatePullOfOneThatIsGoneEndsNoOther() {
+    void latePullOfADeletedSnapshotDoesNotAbortTheActiveTransfer() {
         Held older = held(3);
         pull(N2, OLD, 0);
         core.loaded(OLD.id(), SIX, now);
@@ -260,7 +260,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void servesWhatItWasReadingWhenANewerOneCame() {
+    void servesTheSnapshotThatWasLoadingWhenANewerOneWasTaken() {
         pull(N2, OLD, 0);
         newer();
         pull(N3, NEW, 0);
@@ -269,7 +269,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void readsTheNewerOneWhenNobodyIsLeftForWhatWasBeingRead() {
+    void loadsTheNewerSnapshotIfNoReceiverStillWantsTheOlderOne() {
         pull(N2, OLD, 0);
         newer();
         pull(N2, NEW, 0);
@@ -278,7 +278,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void takesAnotherOneWhenTheNewestCanNoLongerBeRead() {
+    void takesANewSnapshotWhenTheNewestBecomesUnreadable() {
         pull(N2, OLD, 0);
 
         List<Effect> effects = core.loaded(OLD.id(), null, now);
@@ -341,7 +341,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void boundsWhoWaitsForTheBytes() {
+    void boundsTheReceiversThatWaitForALoad() {
         for (int i = 0; i < SnapshotSender.WAITING_MAX + 4; i++) {
             pull(new Peer("p" + i, new UUID(i, i)), OLD, 0);
         }
@@ -351,7 +351,7 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void knowsHowFarThoseAreWhoPulledLast() {
+    void reportsTheProgressOfTheMostRecentReceivers() {
         pull(N2, OLD, 0);
         assertThat(core.view(now).served()).containsExactly(new SnapshotsView.Served(N2, 5, 0, 6));
         core.loaded(OLD.id(), SIX, now);

@@ -73,7 +73,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void tellsMachineAndLogOfItsOwnSnapshotOnlyWhenItIsDurable() {
+    void notifiesMachineAndLogOfALocalSnapshotOnlyOnceItIsDurable() {
         assertThat(core.taken("image", at(5))).containsExactly(new Effect.Encode("image", at(5)));
 
         Effect.Save save = (Effect.Save) only(core.encoded(at(5), TEN, TEN.checksum()));
@@ -97,7 +97,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void letsTheMachineGoOnWhenItsSnapshotFails() {
+    void notifiesTheMachineWhenEncodingOrSavingASnapshotFails() {
         assertThat(core.encodingFailed(at(5), "no serializer"))
                 .containsExactly(
                         new Effect.Warn("The snapshot at 5@2 is not kept: no serializer."),
@@ -201,7 +201,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void asksAgainAtItsOffsetWhenNothingComesAndWaitsLongerEachTime() {
+    void retriesAPullAtItsOffsetWithExponentialBackoff() {
         Held offer = held(N2, 5, TEN);
         core.fetch(offer, now);
         core.receive(N2, chunk(offer, 0, 4, TEN), now);
@@ -241,7 +241,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void givesItsMemoryBackWhenTheHolderStaysAway() {
+    void discardsAPartialDownloadWhenTheSenderStaysSilent() {
         Held offer = held(N2, 5, TEN);
         core.fetch(offer, now);
         core.receive(N2, chunk(offer, 0, 4, TEN), now);
@@ -253,7 +253,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void startsAnewAtZeroWhenTheHolderNoLongerHasIt() {
+    void restartsAtOffsetZeroWhenTheSenderNoLongerHasTheSnapshot() {
         Held first = held(N2, 5, TEN);
         Held second = held(N2, 7, TEN);
         core.fetch(first, now);
@@ -268,7 +268,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void throwsAwayWhatHasAWrongChecksum() {
+    void discardsADownloadWithAWrongChecksum() {
         Held offer = held(N2, 5, TEN);
         Blocks other = Blocks.of(new byte[] {0, 1, 2, 2, 4, 5, 6, 7, 8, 9});
         core.fetch(offer, now);
@@ -280,7 +280,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void throwsAwayWhatHasAnotherSizeThanOffered() {
+    void discardsADownloadWhoseSizeDiffersFromTheOffer() {
         Held offer = held(N2, 5, TEN);
         core.fetch(offer, now);
         assertThat(only(core.receive(N2, new SnapshotChunk(offer.id(), 0, Blocks.of(new byte[4]), true), now)))
@@ -294,7 +294,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void refusesWhatDecodesToAnotherEntryThanOffered() {
+    void refusesASnapshotWhoseLastEntryDiffersFromTheOffer() {
         Held offer = held(N2, 5, TEN);
         core.fetch(offer, now);
         feed(offer, TEN);
@@ -307,7 +307,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void complainsOnceAboutWhatItCannotDecodeAndTakesAnotherOne() {
+    void warnsOnceOfAnUndecodableSnapshotAndAcceptsAnotherOffer() {
         Held offer = held(N2, 5, TEN);
         core.fetch(offer, now);
         feed(offer, TEN);
@@ -327,7 +327,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void ignoresOffersThatMakeNoSense() {
+    void ignoresInvalidOffers() {
         assertThat(core.fetch(new Held(held(N2, 5, TEN).id(), at(6), 10), now)).isEmpty();
         assertThat(core.fetch(new Held(held(N2, 5, TEN).id(), at(5), 0), now)).isEmpty();
         assertThat(core.fetch(held(new Peer("n1", new UUID(9, 9)), 5, TEN), now))
@@ -335,7 +335,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void installsWhatIsPulledWithoutSavingItOverADurableOne() {
+    void installsAPulledSnapshotWithoutSavingItIfANewerOneIsDurable() {
         own(9, TEN);
         Held offer = held(N2, 8, TEN);
         core.fetch(offer, now);
@@ -397,7 +397,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void asksWhoBelongsToTheGroupNowForAState() {
+    void requestsAStateFromTheCurrentMembersOnly() {
         core.seed(5, List.of(N2, N3), now);
 
         assertThat(core.membersAre(Members.voting(List.of(SELF, N4)), now)).isEmpty();
@@ -412,7 +412,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void goesOnAskingWhenTheLogCouldNotUseTheSeed() {
+    void keepsRequestingAStateIfTheLogCouldNotUseTheSnapshot() {
         core.seed(5, List.of(N2, N3), now);
         Held reaches = held(N2, 6, TEN);
         core.receive(N2, new SnapshotHeld(reaches), now);
@@ -427,7 +427,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void goesOnAskingWhenWhatWasInstalledDoesNotReachFarEnough() {
+    void keepsRequestingAStateIfTheInstalledSnapshotIsTooOld() {
         core.seed(5, List.of(N2, N3), now);
 
         core.installed(4);
@@ -438,7 +438,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void offersTheLogNoOlderOneThanTheNewest() {
+    void doesNotCompactToALocalSnapshotOlderThanThePulledOne() {
         Held offer = held(N2, 8, TEN);
         core.taken("own", at(5));
         core.fetch(offer, now);
@@ -451,7 +451,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void isNotStalledWhileItDecodes() {
+    void downloadDoesNotTimeOutWhileItIsDecoded() {
         Held offer = held(N2, 5, TEN);
         core.fetch(offer, now);
         feed(offer, TEN);
@@ -462,7 +462,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void tellsTheHolderAllTheTimeThatItIsInstalling() {
+    void notifiesTheSenderPeriodicallyWhileInstalling() {
         Held offer = held(N2, 5, TEN);
         core.fetch(offer, now);
         feed(offer, TEN);
@@ -479,14 +479,14 @@ class SnapshotsTest {
     }
 
     @Test
-    void tellsTheLogOfAFollowerThatInstalls() {
+    void reportsAnInstallingFollowerToTheLog() {
         Held held = own(5, TEN);
 
         assertThat(core.receive(N2, new SnapshotArrived(held.id()), now)).containsExactly(new Effect.Pulled(N2, 5));
     }
 
     @Test
-    void asksTheNextOneAtOnceWhenTheSeedIsGone() {
+    void asksTheNextMemberAtOnceWhenTheOfferedSnapshotIsGone() {
         core.seed(5, List.of(N2, N3), now);
         Held reaches = held(N2, 6, TEN);
         core.receive(N2, new SnapshotHeld(reaches), now);
@@ -499,7 +499,7 @@ class SnapshotsTest {
 
     /** The usual cause is a new version that cannot read the state, and an older copy would lose later commands. */
     @Test
-    void whoHasNobodyToAskIsNotToldToFallBackToACopyAtOnce() {
+    void soleMemberWithoutAStateAdvisesACompatibleVersionBeforeARestore() {
         List<Effect> alone = core.seed(7, List.of(), now);
 
         assertThat(only(alone)).isInstanceOf(Effect.Warn.class);
@@ -508,7 +508,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void saysWhoKeepsAReplicaWithoutAState() {
+    void replicaWithoutAStateWarnsOnceAndNamesTheMembersThatItAsked() {
         assertThat(core.seed(5, List.of(), now).get(0).toString()).contains("restore");
         core.seed(5, List.of(N2, N3), now);
         List<Effect> all = new ArrayList<>();
@@ -524,7 +524,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void letsItsMachineTakeOneForWhoHasLostItsState() {
+    void takesASnapshotOnRequestOfAMemberThatLostItsState() {
         assertThat(core.receive(N2, new SnapshotWanted(5), now)).containsExactly(new Effect.TakeNow());
         assertThat(core.receive(N3, new SnapshotWanted(5), now + 9 * T)).isEmpty();
         assertThat(core.receive(N3, new SnapshotWanted(5), now + 10 * T)).containsExactly(new Effect.TakeNow());

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs shards as real groups on one node. */
 class ShardGroupsTest implements ShardClients {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final ActorTestKit KIT = ActorTestKit.create(
             "shards",
             ConfigFactory.parseString("murmuration { node = n1, members = [n1], election-timeout = 100 ms\n"
@@ -74,7 +74,7 @@ class ShardGroupsTest implements ShardClients {
     }
 
     private void awaitFailing(int shard, String text) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(get(replicas.get(shard).explain()).findings())
                                 .anyMatch(each -> each.kind() == Finding.Kind.EFFECT_FAILING
@@ -82,7 +82,7 @@ class ShardGroupsTest implements ShardClients {
     }
 
     private void awaitBalance(int shard, String account, long expected) {
-        await().atMost(PATIENCE).until(() -> get(replicas.get(shard).query(new BalanceOf(account))) == expected);
+        await().atMost(TIMEOUT).until(() -> get(replicas.get(shard).query(new BalanceOf(account))) == expected);
     }
 
     private Object content(int shard) {
@@ -104,13 +104,13 @@ class ShardGroupsTest implements ShardClients {
         get(node.stop(bank.groupName(2)));
 
         for (String to : List.of(down, down, Accounts.on(bank, 2, "closed"), up, local)) {
-            get(ask(0, new Transfer(from, to, 10), PATIENCE));
+            get(ask(0, new Transfer(from, to, 10), TIMEOUT));
         }
         awaitBalance(1, up, 110);
         awaitBalance(0, local, 110);
         awaitFailing(0, "bank-2-of-3 is unavailable");
 
-        get(replicas.get(0).snapshot(PATIENCE));
+        get(replicas.get(0).snapshot(TIMEOUT));
         get(node.stop(bank.groupName(0)));
         Stream.of(0, 2).forEach(shard -> replicas.put(shard, node.start(groups.group(shard))));
         awaitBalance(2, down, 120);
@@ -118,11 +118,11 @@ class ShardGroupsTest implements ShardClients {
 
         DeliveryPause pause = new DeliveryPause(3, this, System::currentTimeMillis);
         UUID id = UUID.randomUUID();
-        get(pause.pause(id, hour, PATIENCE));
-        get(ask(0, new Transfer(from, up, 5), PATIENCE));
+        get(pause.pause(id, hour, TIMEOUT));
+        get(ask(0, new Transfer(from, up, 5), TIMEOUT));
         awaitFailing(0, "paused deliveries for a backup");
         awaitBalance(1, up, 110);
-        assertThat(get(pause.resume(id, PATIENCE))).isEmpty();
+        assertThat(get(pause.resume(id, TIMEOUT))).isEmpty();
         awaitBalance(1, up, 115);
     }
 
@@ -178,21 +178,21 @@ class ShardGroupsTest implements ShardClients {
         start(ShardedGroup.of("jobs", machine, Job.class, job -> "", 1, 1)
                 .handling(Mail.class, (mail, delivery) -> CompletableFuture.completedFuture(Later.RESULT))
                 .delivering(DeliverySettings.DEFAULT.withBackoff(Duration.ofMillis(50), Duration.ofMillis(50))));
-        await().atMost(PATIENCE).until(() -> content(0).equals(1_000L));
+        await().atMost(TIMEOUT).until(() -> content(0).equals(1_000L));
 
-        assertThatThrownBy(() -> get(ask(0, new Refuse(), PATIENCE)))
+        assertThatThrownBy(() -> get(ask(0, new Refuse(), TIMEOUT)))
                 .cause()
                 .isInstanceOfSatisfying(
                         NotAppliedException.Rejected.class,
                         rejected -> assertThat(rejected.value(Busy.class)).contains(new Busy(1_000)));
-        assertThatThrownBy(() -> get(ask(0, new Start(1_900), PATIENCE)))
+        assertThatThrownBy(() -> get(ask(0, new Start(1_900), TIMEOUT)))
                 .hasCauseInstanceOf(NotAppliedException.Rejected.class)
                 .hasMessageContainingAll("sends a Work of", "command-bytes-max (2,000)");
-        assertThat(get(ask(0, new Start(1_700), PATIENCE))).isNull();
+        assertThat(get(ask(0, new Start(1_700), TIMEOUT))).isNull();
         awaitFailing(0, "planted");
         broken.set(false);
 
-        await().atMost(PATIENCE).until(() -> content(0).equals(1_111L));
+        await().atMost(TIMEOUT).until(() -> content(0).equals(1_111L));
         assertThat(observed)
                 .containsExactly("Upgrade Long", "Refuse Long", "Start Long", "Work Long", "Later Long", "Later Long");
     }

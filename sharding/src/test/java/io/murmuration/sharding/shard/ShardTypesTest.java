@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.Group;
 import io.murmuration.Murmuration;
-import io.murmuration.actor.codec.InitialStates;
+import io.murmuration.codec.InitialStates;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;

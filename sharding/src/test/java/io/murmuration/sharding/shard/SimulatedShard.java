@@ -7,16 +7,16 @@ import io.murmuration.EffectHandler;
 import io.murmuration.Group;
 import io.murmuration.NotAppliedException;
 import io.murmuration.core.apply.Blueprint;
-import io.murmuration.core.apply.DeliveryLimits;
-import io.murmuration.core.apply.DryRunCopy;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.Image;
-import io.murmuration.core.apply.LeaderPort;
-import io.murmuration.core.apply.LeaderTasks;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.apply.leader.DeliveryLimits;
+import io.murmuration.core.apply.leader.DryRunCopy;
+import io.murmuration.core.apply.leader.LeaderPort;
+import io.murmuration.core.apply.leader.LeaderTasks;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
@@ -62,7 +62,7 @@ final class SimulatedShard implements LeaderPort {
     private DryRunCopy copy;
     private DryRun.Result dryRun;
     private long term;
-    private long serial;
+    private long sequence;
 
     record Backup(EntryId last, LogTime time, EncodedState state, ManagedState managed) {}
 
@@ -117,9 +117,9 @@ final class SimulatedShard implements LeaderPort {
     /** Applies a command, and fails like a client does. */
     @SuppressWarnings("unchecked") // the command declares its reply
     <R> CompletableFuture<R> ask(Command<R> command) {
-        serial++;
+        sequence++;
         Entry entry = entry(new Payload.Proposed(
-                1, serial, serial, codec.encodeForLog(command).exact()));
+                1, sequence, sequence, codec.encodeForLog(command).exact()));
         if (group.machine().options().needsDryRun()) {
             tasks.dryRun(new DryRun(entry.index(), List.of(entry), true));
             runTasks();

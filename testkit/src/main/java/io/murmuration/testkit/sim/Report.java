@@ -72,6 +72,46 @@ public record Report(
                 Coverage.NONE);
     }
 
+    /**
+     * {@return how often a replica became quiescent, in runs with several groups}
+     *
+     * @since 0.3.0
+     */
+    public long quiescences() {
+        return dozes;
+    }
+
+    /**
+     * {@return {@link #quiescences}}
+     *
+     * @deprecated Renamed to {@link #quiescences}.
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public long dozes() {
+        return dozes;
+    }
+
+    /**
+     * {@return how often a quiescent replica was notified that a node it relied on was unreachable}
+     *
+     * @since 0.3.0
+     */
+    public long peerTimeouts() {
+        return silences;
+    }
+
+    /**
+     * {@return {@link #peerTimeouts}}
+     *
+     * @deprecated Renamed to {@link #peerTimeouts}.
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public long silences() {
+        return silences;
+    }
+
     Report with(Coverage covered) {
         return new Report(
                 seed, groups, steps, simulated, answered, failed, unknown, leaders, dozes, silences, faults, digest,
@@ -122,7 +162,7 @@ public record Report(
         for (RunningGroup group : simulation.groups()) {
             group.clients().history().forEach(call -> ends.merge(call.status, 1L, Long::sum));
             leaders += group.checker().leaders();
-            dozes += group.checker().quiescence().dozes();
+            dozes += group.checker().quiescence().quiescences();
             silences += group.checker().quiescence().silences();
         }
         return new Report(

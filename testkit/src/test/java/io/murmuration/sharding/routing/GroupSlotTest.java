@@ -219,7 +219,7 @@ final class GroupSlotTest {
         assertThat(result(slots.get(0).resume())).isFalse();
         result(slots.get(0).join());
         assertThat(await(slots.get(0), status -> status.role().equals("founding"))
-                        .why())
+                        .problem())
                 .doesNotContain("--bootstrap");
         result(slots.get(0).create(List.of("n0")));
         result(slots.get(1).join());
@@ -252,7 +252,7 @@ final class GroupSlotTest {
                 slots.get(2),
                 status -> status.role().equals("waiting") && status.members().contains("n2"));
         result(slots.get(2).replace("n2", TIMEOUT));
-        await(slots.get(2), status -> status.why() == null && status.applied() > 0);
+        await(slots.get(2), status -> status.problem() == null && status.applied() > 0);
     }
 
     @Test

@@ -37,7 +37,7 @@ class CheckersAgreeTest {
 
     @ParameterizedTest
     @EnumSource
-    void witnessAgreesWithItsRulesTakenPairByPair(SequentialObject object) {
+    void witnessAgreesWithABruteForceCheck(SequentialObject object) {
         Random seeds = new Random(-object.name().hashCode());
         int witnessed = 0;
 
@@ -61,7 +61,7 @@ class CheckersAgreeTest {
 
     @ParameterizedTest
     @EnumSource
-    void theLongestOrderThatIsToldCanBeReplayed(SequentialObject object) {
+    void reportedLongestOrderCanBeReplayed(SequentialObject object) {
         Random seeds = new Random(13L + object.name().hashCode());
         int violated = 0;
 
@@ -112,7 +112,7 @@ class CheckersAgreeTest {
 
     @ParameterizedTest
     @EnumSource
-    void acceptsWhatAPerfectObjectAnswers(SequentialObject object) {
+    void acceptsGeneratedLinearizableHistories(SequentialObject object) {
         Random seeds = new Random(7L + object.name().hashCode());
 
         for (int run = 0; run < LARGE_RUNS; run++) {

@@ -78,7 +78,7 @@ class HistoryTest {
                 "{\"status\":\"ok\",\"status\":\"fail\"} | Duplicate field",
                 "{} {} | it is not JSON",
             })
-    void tellsWhichLineIsWrongAndWhatIsExpected(String line, String why) throws IOException {
+    void reportsTheInvalidLineAndTheExpectedFormat(String line, String why) throws IOException {
         Path file = folder.resolve("bad.jsonl");
         Files.writeString(file, Json.EXAMPLE + "\n" + line + "\n");
 
@@ -110,7 +110,7 @@ class HistoryTest {
     }
 
     @Test
-    void takesADoubleForTheWholeNumberThatItIs() {
+    void treatsAWholeDoubleAsEqualToTheInteger() {
         assertThat(Operation.fail("c", "write", "x", 5.0, 0, 1)).isEqualTo(Operation.fail("c", "write", "x", 5, 0, 1));
         assertThat(Operation.fail("c", "write", "x", Double.NaN, 0, 1).input().isDouble())
                 .isTrue();
@@ -134,7 +134,7 @@ class HistoryTest {
     }
 
     @Test
-    void takesWhatCommandsAndRepliesMayHold() throws IOException {
+    void roundTripsRecordsOptionalsAndTimeTypes() throws IOException {
         record Job(Optional<String> owner, Optional<String> note, Instant due, Duration lease) {}
         Job job = new Job(Optional.of("w1"), Optional.empty(), Instant.ofEpochSecond(1, 5), Duration.ofSeconds(90));
         History history = History.of(Operation.ok("c1", "claim", "", null, List.of(job), 0, 1, 0));
@@ -176,7 +176,7 @@ class HistoryTest {
     }
 
     @Test
-    void shortensLongValuesInItsWords() {
+    void truncatesLongValuesInToString() {
         Operation operation = Operation.fail("c", "write", "x", "v".repeat(1_000), 0, 1);
 
         assertThat(operation.toString()).hasSizeLessThan(200).endsWith("... -> failed [0..1 ns]");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class LinearizedSetTest {
     /** The search keeps an image for each visit, so their sum is its memory. */
     @Test
-    void staysSmallBehindAnOperationThatStaysOpen() {
+    void staysSmallWhileAnEarlyOperationIsInFlight() {
         int operations = 20_000;
         LinearizedSet set = new LinearizedSet(operations, 0);
         long longs = 0;

@@ -38,7 +38,7 @@ class ModelsTest {
     }
 
     @Test
-    void bankWantsTheRefusalThatTheStateGives() {
+    void bankAcceptsOnlyTheRejectionThatMatchesTheState() {
         Map<String, Object> tooMuch = Map.of("account", "a", "amount", 11);
         Map<String, Object> nowhere = Map.of("from", "a", "to", "z", "amount", 11);
 
@@ -99,7 +99,7 @@ class ModelsTest {
     }
 
     @Test
-    void counterTakesAnyAnswerOfAnUnknownOperationOnly() {
+    void counterAcceptsAMissingReplyOnlyForAnUnknownOutcome() {
         CounterModel counter = new CounterModel();
 
         assertThat(counter.step(5L, Operation.unknown("c", "add", "n", 2, 0))).isEqualTo(Optional.of(7L));
@@ -108,7 +108,7 @@ class ModelsTest {
     }
 
     @Test
-    void modelsSayWhichOperationTheyDoNotKnow() {
+    void modelsReportUnknownOrMalformedOperations() {
         assertThatThrownBy(() -> BANK.step(RICH, ask("audit", Map.of("account", "a"), null)))
                 .hasMessage(
                         "The model of the bank has no \"audit\"; it knows open, deposit, withdraw, transfer and read. "

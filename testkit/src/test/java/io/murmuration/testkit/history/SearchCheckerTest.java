@@ -28,7 +28,7 @@ class SearchCheckerTest {
     }
 
     @Test
-    void acceptsAnyOrderOfWhatIsOpenAtOnce() {
+    void acceptsAnyOrderOfConcurrentOperations() {
         assertThat(kind(write(1, 0, 100), write(2, 0, 100), read(1, 0, 100), read(2, 110, 120)))
                 .isEqualTo(Kind.LINEARIZABLE);
         assertThat(kind(write(1, 0, 100), write(2, 0, 100), read(2, 0, 100), read(1, 110, 120)))
@@ -80,7 +80,7 @@ class SearchCheckerTest {
     }
 
     @Test
-    void tellsTheLongestOrderAndWhatDoesNotFit() {
+    void reportsTheLongestValidOrderAndTheOperationThatFails() {
         History history = History.of(
                 write(1, 0, 10),
                 write(2, 20, 60),
@@ -158,7 +158,7 @@ class SearchCheckerTest {
 
     /** Reads that fit are never tried elsewhere: 300 of them, all open at once, take 300 visits. */
     @Test
-    void takesAReadThatFitsWithoutASecondTry() {
+    void doesNotBacktrackOverAMatchingRead() {
         List<Operation> operations = new ArrayList<>();
         operations.add(write(1, 0, 10));
         for (int i = 0; i < 300; i++) {
@@ -175,7 +175,7 @@ class SearchCheckerTest {
 
     /** 40 unknown increments are interchangeable, so the search visits 41 sets and not 2^40. */
     @Test
-    void triesUnknownOperationsThatAskTheSameInOneOrder() {
+    void triesIdenticalUnknownOperationsInOneOrderOnly() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             operations.add(Operation.unknown("c" + i, "add", "n", 1, i));
@@ -191,7 +191,7 @@ class SearchCheckerTest {
 
     /** None of these 40 can swap anything, so the search uses none and visits no set instead of 2^40. */
     @Test
-    void spendsNoUnknownOperationWhereItChangesNothing() {
+    void skipsUnknownOperationsThatWouldChangeNothing() {
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             operations.add(Operation.unknown("c" + i, "cas", "x", Map.of("from", 100 + i, "to", 5), i));
@@ -217,7 +217,7 @@ class SearchCheckerTest {
     }
 
     @Test
-    void refusesLimitsThatFindNothing() {
+    void refusesNonPositiveLimits() {
         assertThatThrownBy(() -> new Limits(0, Duration.ofSeconds(1))).hasMessageContaining("must be positive");
         assertThatThrownBy(() -> new Limits(1, Duration.ZERO)).hasMessageContaining("must be positive");
     }

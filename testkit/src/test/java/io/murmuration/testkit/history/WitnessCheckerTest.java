@@ -41,7 +41,7 @@ class WitnessCheckerTest {
     }
 
     @Test
-    void wantsALogThatReachesTheHighestIndexOfAnyAnswer() {
+    void requiresALogThatReachesTheHighestIndexOfAnyAnswer() {
         Operation unknown = Operation.unknown("c", "add", "n", 1, 20);
         History history = History.of(add(1, 0, 10, 2), unknown, read(2, 30, 40, 3));
 
@@ -58,7 +58,7 @@ class WitnessCheckerTest {
     }
 
     @Test
-    void wantsAnIndexOfItsOwnForAWriteThatCameLater() {
+    void requiresAWriteToHaveAHigherIndexThanAnEarlierRead() {
         History history = History.of(read(0, 0, 10, 3), add(1, 20, 30, 3));
 
         assertThat(WitnessChecker.check(history, COUNTER).explanation())
@@ -66,7 +66,7 @@ class WitnessCheckerTest {
     }
 
     @Test
-    void comparesWithTheHighestIndexThatWasOverAndNotWithTheLast() {
+    void detectsStaleReadsByTheHighestCompletedIndexNotTheLatest() {
         History history = History.of(add(2, 0, 10, 9), add(1, 0, 20, 8), read(1, 30, 40, 8));
 
         assertThat(WitnessChecker.check(history, COUNTER).explanation())
@@ -183,7 +183,7 @@ class WitnessCheckerTest {
     }
 
     @Test
-    void reportsOneFaultPerPartitionAndTenInWords() {
+    void reportsOneViolationPerPartitionAndDescribesOnlyTen() {
         List<Operation> wrong = new ArrayList<>();
         for (int i = 0; i < 15; i++) {
             wrong.add(Operation.ok("c", "add", "n" + i, 1, 8, 0, 100, 2 * i + 1));

@@ -60,7 +60,7 @@ final class FreePortsTest {
     }
 
     @Test
-    void refusesToTakeNone() {
+    void refusesARequestForZeroPorts() {
         assertThatThrownBy(() -> FreePorts.take(0)).hasMessageContaining("request 1 to 100");
     }
 }

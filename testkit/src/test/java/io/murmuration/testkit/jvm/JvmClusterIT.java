@@ -28,7 +28,7 @@ final class JvmClusterIT {
     }
 
     @Test
-    void answersEachQuestionByItsOwnId() {
+    void matchesEachAnswerToItsRequestById() {
         JvmNode node = cluster.node("n1", EchoMain.class).start();
 
         CompletableFuture<String> never = node.ask("never");
@@ -52,7 +52,7 @@ final class JvmClusterIT {
     }
 
     @Test
-    void answersWhateverTheServiceDoes() {
+    void answersEvenIfTheServiceThrowsOrReturnsNullOrSeveralLines() {
         JvmNode node = cluster.node("n1", EchoMain.class).start();
 
         assertThat(node.ask("assert"))
@@ -134,7 +134,7 @@ final class JvmClusterIT {
     }
 
     @Test
-    void keepsTheFolderOfAFailedTestOnly() throws Exception {
+    void keepsTheDirectoryOfAFailedTestOnly() throws Exception {
         JvmCluster good = JvmCluster.create();
         good.run(() -> Files.createDirectory(good.folder("n1")));
         JvmCluster bad = JvmCluster.create();
@@ -157,7 +157,7 @@ final class JvmClusterIT {
     }
 
     @Test
-    void takesItsChildrenAlongWhenItIsKilledAlsoAPausedOne() throws IOException {
+    void killingTheParentEndsAllChildrenIncludingAPausedOne() throws IOException {
         JvmNode parent = cluster.node("parent", ParentMain.class);
         Path temporary = Files.createDirectory(cluster.folder("temporary"));
         parent.options("-Djava.io.tmpdir=" + temporary).begin();
@@ -172,7 +172,7 @@ final class JvmClusterIT {
     }
 
     @Test
-    void leavesNoFolderBehindWhenItIsToEnd() throws IOException {
+    void deletesItsDirectoryOnSigterm() throws IOException {
         JvmNode parent = cluster.node("parent", ParentMain.class);
         Path temporary = Files.createDirectory(cluster.folder("temporary"));
         parent.options("-Djava.io.tmpdir=" + temporary).begin();

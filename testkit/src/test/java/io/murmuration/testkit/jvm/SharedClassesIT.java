@@ -34,7 +34,7 @@ final class SharedClassesIT {
     }
 
     @Test
-    void aLaterChildHasTheClassesOfJarsFromTheArchiveAndOthersFromTheirDirectory() {
+    void laterChildLoadsJarClassesFromTheCdsArchiveAndOthersFromTheirDirectory() {
         String printed = run();
 
         assertThat(loaded(printed, JarMain.OF_A_JAR)).contains(SHARED);
@@ -42,7 +42,7 @@ final class SharedClassesIT {
     }
 
     @Test
-    void theArchiveIsBuiltAgainOnlyWhenManyClassesAreMissing() {
+    void cdsArchiveIsRebuiltOnlyWhenManyClassesAreMissing() {
         Path first = archive();
         for (int i = 1; i <= 3; i++) {
             run();
@@ -61,7 +61,7 @@ final class SharedClassesIT {
     }
 
     @Test
-    void aChildStartsAlsoWithADamagedArchive() throws Exception {
+    void childStartsEvenWithACorruptCdsArchive() throws Exception {
         Files.delete(archive());
         Files.writeString(archive(), "no archive");
 

@@ -19,33 +19,34 @@ final class DepartureMutants {
                                 ROLES,
                                 "if (leadership != null || state.settings.leases()) {",
                                 "if (leadership != null) {")
-                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#withLeasesItIsOfNoEffect"),
+                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#hintIsIgnoredWhenLeasesAreEnabled"),
                 Mutant.of(
                                 "hint does not lift leader stickiness",
                                 HINT,
                                 "an immediate vote request is refused until T has passed")
                         .patch(LEADER_TRACKER, "everHeard && !leaderDown.known()", "everHeard")
-                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#leaderThatWasHeardMakesNobodyRefuseAnyMore"),
+                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#followerGrantsVotesAtOnceAfterALeaderDownHint"),
                 Mutant.of("hint kept after a heartbeat", HINT, "false hints depose a live leader")
                         .patch(LEADER_TRACKER, "leaderDown.forget(); leads(node);", "leads(node);")
-                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#leaderThatIsHeardAgainIsFollowedAgain"),
+                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#heartbeatFromTheLeaderCancelsTheHint"),
                 Mutant.of("any process exit is a hint", HINT, "a follower's exit makes another follower campaign")
                         .patch(LEADER_TRACKER, "if (!node.equals(heardFrom)) {", "if (heardFrom == null) {")
-                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#endOfAnotherFollowersProcessIsOfNoEffect"),
+                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#followerIgnoresAHintAboutAnotherFollower"),
                 Mutant.of("all followers campaign at once", HINT, "the remaining nodes split the vote")
                         .patch(
                                 "core/election/LeaderDownHint.java",
                                 "turnAt = now + rank * (timeout / TURNS);",
                                 "turnAt = now;")
-                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#othersStandOneTurnAfterTheOther"),
+                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#secondRankedVoterStartsPreVoteOneTurnLater"),
                 Mutant.of("closed connection treated as a process exit", HINT, "a restarted process counts as down")
                         .patch(
                                 LIVENESS,
-                                "attempt(node, connection, orders); } } return orders; }",
+                                "attempt(node, connection, actions); } } return actions; }",
                                 ""
-                                        + "attempt(node, connection, orders); } connection.groups.forEach("
-                                        + "group -> orders.add(new Gone(group, node))); } return orders; }")
-                        .caughtByUnitTest(TESTS + "LivenessTest#processIsGoneIfItsConnectionIsClosedAndAnotherRefused"),
+                                        + "attempt(node, connection, actions); } connection.groups.forEach("
+                                        + "group -> actions.add(new Gone(group, node))); } return actions; }")
+                        .caughtByUnitTest(
+                                TESTS + "LivenessTest#peerIsReportedDownWhenItsConnectionClosesAndAReconnectIsRefused"),
                 Mutant.of(
                                 "connection timeout treated as a refusal",
                                 HINT,
@@ -54,6 +55,7 @@ final class DepartureMutants {
                                 LIVENESS,
                                 "connection.lost = false; tryLater(connection, now); } } /**",
                                 "" + "tryLater(connection, now); } } /**")
-                        .caughtByUnitTest(TESTS + "LivenessTest#attemptThatNobodyAnswersIsNoHintNorAreLaterRefusals"));
+                        .caughtByUnitTest(
+                                TESTS + "LivenessTest#unansweredReconnectGivesNoDownHintEvenIfLaterOnesAreRefused"));
     }
 }

@@ -153,7 +153,7 @@ final class ElectionMutants {
                                 "Quorum.reached(members, granted::contains)",
                                 "granted.size() > members.voters().size() / 2")
                         .caughtByUnitTest(
-                                TESTS + "CandidacyTest#countsNeitherStrangersNorLearnersNorOtherIncarnations"));
+                                TESTS + "CandidacyTest#ignoresVotesOfNonMembersLearnersAndOtherIncarnations"));
     }
 
     static List<Mutant> terms() {
@@ -181,7 +181,7 @@ final class ElectionMutants {
                                         + " ElectionRpc.VoteReply"
                                         + " || message instanceof ElectionRpc.HeartbeatReply)"
                                         + " && adoptIfHigher(message.term(), now, from.node()); inTerm")
-                        .caughtByUnitTest(TESTS + "CandidacyTest#realTermOfAPreVoteReplyIsAdopted"),
+                        .caughtByUnitTest(TESTS + "CandidacyTest#adoptsTheHigherCurrentTermOfAPreVoteReply"),
                 Mutant.of(
                                 "request with a lower term dropped silently",
                                 "§5.1",
@@ -191,7 +191,7 @@ final class ElectionMutants {
                                 "if (request.term() <= state.term() || refuses(now, false)) { refuse(from, request);",
                                 "if (request.term() <= state.term() || refuses(now, false)) {")
                         .caughtByUnitTest(
-                                TESTS + "VotingTest#leaderHeardWithinTMakesVotesAndPreVotesRefusedWithoutAdoption"),
+                                TESTS + "VotingTest#followerWithALiveLeaderRejectsVotesAndPreVotesAndKeepsItsTerm"),
                 Mutant.of(
                                 "pre-candidates refuse each other",
                                 "thesis 9.6",
@@ -203,14 +203,15 @@ final class ElectionMutants {
                                 "core/election/ElectionTimer.java",
                                 "random.nextLong(timeout)",
                                 "0 * random.nextLong(timeout)")
-                        .caughtByUnitTest(TESTS + "CandidacyTest#timersAreDrawnAnewFromTToTwiceT"),
+                        .caughtByUnitTest(
+                                TESTS + "CandidacyTest#eachElectionTimeoutIsRandomBetweenOneAndTwoBaseTimeouts"),
                 Mutant.of("no pre-vote", "thesis 9.6", "a partitioned node raises the term of a healthy group")
                         .patch(
                                 ROLES,
                                 "campaign = Campaign.forPreVotes("
                                         + "state.fence(new FencePurpose.Stand(), now), campaign);",
                                 "run(false, \"no pre-vote\", now);")
-                        .caughtByUnitTest(TESTS + "CandidacyTest#asksForPreVotesBehindAFenceAndWithoutATermOfItsOwn"),
+                        .caughtByUnitTest(TESTS + "CandidacyTest#sendsPreVotesAfterTheFenceWithoutRaisingItsTerm"),
                 Mutant.of("pre-vote raises the term", "thesis 9.6", "a pre-vote request changes the receiver's term")
                         .patch(
                                 ROLES,
@@ -223,7 +224,7 @@ final class ElectionMutants {
                 Mutant.of("no leader stickiness", "§6", "a node grants a vote while it has a live leader")
                         .patch("core/election/LeaderStickiness.java", "(leads || silence < timeout)", "leads")
                         .caughtByUnitTest(
-                                TESTS + "VotingTest#leaderHeardWithinTMakesVotesAndPreVotesRefusedWithoutAdoption"),
+                                TESTS + "VotingTest#followerWithALiveLeaderRejectsVotesAndPreVotesAndKeepsItsTerm"),
                 Mutant.of("no check-quorum", "thesis 6.2", "an isolated leader never steps down")
                         .patch(
                                 ROLES,
@@ -235,7 +236,8 @@ final class ElectionMutants {
                                 "fence rule F4",
                                 "a restarted voter votes while a lease that it granted is valid")
                         .patch(VOTER, "return inGrace(now) || LeaderStickiness", "return LeaderStickiness")
-                        .caughtByUnitTest(TESTS + "VotingTest#restartedVoterGrantsNothingAndAdoptsNothingForT"));
+                        .caughtByUnitTest(
+                                TESTS + "VotingTest#restartedVoterRejectsVotesAndKeepsItsTermForOneElectionTimeout"));
     }
 
     static List<Mutant> reads() {
@@ -246,12 +248,12 @@ final class ElectionMutants {
                                 "heartbeats sent before the read confirm it")
                         .patch(
                                 LEADERSHIP,
-                                "reads.add(gateway, life, id, index, round + 1);",
-                                "reads.add(gateway, life, id, index, round);")
+                                "reads.add(gateway, gatewayId, id, index, round + 1);",
+                                "reads.add(gateway, gatewayId, id, index, round);")
                         .caughtByUnitTest(TESTS + "ReadIndexQueueTest#readIsConfirmedByARoundThatStartedAfterItCame"),
                 Mutant.of("read not confirmed", "thesis 6.4", "a deposed leader serves reads")
                         .patch(LEADERSHIP, "long round = confirmedRound();", "long round = this.round;")
-                        .caughtByUnitTest(TESTS + "ReadIndexQueueTest#readStartsARoundAtOnceIfNoneIsUnderWay"),
+                        .caughtByUnitTest(TESTS + "ReadIndexQueueTest#readStartsAHeartbeatRoundAtOnceIfNoneIsInFlight"),
                 Mutant.of(
                                 "heartbeat reply from an old term counted",
                                 "thesis 6.4",

@@ -55,7 +55,7 @@ final class ImageMutants {
                                 "Gateway instances not restored",
                                 "thesis 6.3",
                                 "a Gateway instance gets two sessions after a restore")
-                        .patch(SESSIONS, "byLife.put(each.life(), each.session());", "")
+                        .patch(SESSIONS, "byGatewayId.put(each.life(), each.session());", "")
                         .from(45)
                         .caughtBy(DIVERGED, "LIVENESS", "SAME_STATE"),
                 Mutant.of("log time not restored", "log time", "log time resets after a restore")
@@ -75,7 +75,7 @@ final class ImageMutants {
                                 MACHINE,
                                 "if (hasState && image.last().index() <= applied().index()) {",
                                 "if (hasState && image.last().index() <= 0) {")
-                        .caughtByUnitTest(TESTS + "ImageTest#neverFallsBack"),
+                        .caughtByUnitTest(TESTS + "ImageTest#refusesASnapshotAtOrBelowTheAppliedIndex"),
                 Mutant.of(
                                 "backlog kept after a restore",
                                 "applying",
@@ -91,11 +91,10 @@ final class ImageMutants {
         return List.of(
                 Mutant.of("sessions expire by the wall clock", "log time", "a clock jump expires all sessions at once")
                         .patch(SESSIONS, "nowMillis = time.elapsedMillis();", "nowMillis = time.millis();")
-                        .caughtByUnitTest(
-                                TESTS + "SessionsTest#livesAnHourByDefaultAndAClockThatJumpsCountsTenSeconds"),
+                        .caughtByUnitTest(TESTS + "SessionsTest#sessionExpiresAfterAnHourByDefaultAndNotOnAClockJump"),
                 Mutant.of("command does not refresh its session", "log time", "active sessions expire")
                         .patch(SESSIONS, "used.usedMillis = nowMillis;", "")
-                        .caughtByUnitTest(TESTS + "SessionsTest#dropsWhatHasBeenIdleForTooLongByTheLogsTime"),
+                        .caughtByUnitTest(TESTS + "SessionsTest#expiresIdleSessionsByLogTime"),
                 Mutant.of("sessions never expire", "thesis 6.3", "the session table grows to its limit")
                         .patch(SESSIONS, "- eldest.usedMillis <= idleMillis", "<= Long.MAX_VALUE")
                         .caughtByUnitTest(TESTS + "LoggedTimeTest#refusesACommandOfASessionThatExpiredAndNeverFoldsIt"),
@@ -119,7 +118,7 @@ final class ImageMutants {
                                 "Quorum.reached(members, peer -> Objects.equals(round.values.get(peer), value))",
                                 "value != round.own || Quorum.reached(members, peer ->"
                                         + " Objects.equals(round.values.get(peer), value))")
-                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#stopsWhereAMajoritySaysOtherwise"),
+                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#stopsWhenAMajorityReportsAnotherHash"),
                 Mutant.of("single report decides divergence", "divergence", "the latest report overrides the majority")
                         .patch(
                                 DIVERGENCE,
@@ -127,7 +126,7 @@ final class ImageMutants {
                                 "return round.members == null ? null"
                                         + " : hash.chain() == round.own ? agree(index)"
                                         + " : diverged(index, hash.chain(), round);")
-                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#goesOnWithTheMajority"),
+                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#continuesWhenItsHashMatchesTheMajority"),
                 Mutant.of(
                                 "non-members' hashes counted",
                                 "divergence",
@@ -137,11 +136,12 @@ final class ImageMutants {
                                 "Quorum.reached(members, peer -> Objects.equals(round.values.get(peer), value))",
                                 "2 * java.util.Collections.frequency(round.values.values(), value)"
                                         + " > members.voters().size()")
-                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#countsNobodyButTheVotersAtThatIndex"),
+                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#countsOnlyTheVotersAtThatIndex"),
                 Mutant.of("diverged replica keeps running", "divergence", "clients are served a diverged state")
                         .patch(DIVERGENCE, ": diverged(index, value, round);", ": agree(index);")
                         .caughtByUnitTest(
-                                TESTS + "DivergenceDetectorTest#aMachineReportsAtFixedIndicesAndStopsBeforeItAnswers"),
+                                TESTS
+                                        + "DivergenceDetectorTest#machineReportsAtFixedIndicesAndStopsWithoutAnsweringOnDivergence"),
                 Mutant.of(
                                 "diverged replica replies before it stops",
                                 "divergence",
@@ -151,12 +151,14 @@ final class ImageMutants {
                                 "if (failure instanceof Diverged) {",
                                 "if (failure instanceof Diverged && answers.effects().isEmpty()) {")
                         .caughtByUnitTest(
-                                TESTS + "DivergenceDetectorTest#aMachineReportsAtFixedIndicesAndStopsBeforeItAnswers"),
+                                TESTS
+                                        + "DivergenceDetectorTest#machineReportsAtFixedIndicesAndStopsWithoutAnsweringOnDivergence"),
                 Mutant.of(
                                 "replaced state compared",
                                 "divergence",
                                 "a replica stops because of a state that it no longer has")
                         .patch(DIVERGENCE, "rounds.headMap(index, true).clear(); reached = index;", "")
-                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#judgesNothingOfAStateThatWasReplaced"));
+                        .caughtByUnitTest(
+                                TESTS + "DivergenceDetectorTest#discardsItsOwnHashesWhenASnapshotReplacesTheState"));
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 final class IncidentMutants {
 
     private static final String FORKS = "core/log/ForkCheck.java";
-    private static final String MONITOR = "core/founding/PeerMonitor.java";
+    private static final String MONITOR = "core/bootstrap/PeerMonitor.java";
     private static final String[] RESTORES = {"RESTORE_FROM_COPY", "LOSS"};
 
     private IncidentMutants() {}
@@ -19,26 +19,26 @@ final class IncidentMutants {
                                 FORKS,
                                 "if (own != null && own.nonce() != other.nonce()) {",
                                 "if (own != null && own.nonce() == 0) {")
-                        .inWorldsWith(RESTORES)
+                        .withFaults(RESTORES)
                         .caughtBy("LOG_MATCHING", "COMMIT_SURVIVES", "INCIDENT_FOUND"),
                 Mutant.of("commit index not recovered", "forks", "a restarted replica truncates committed entries")
                         .patch(
                                 "core/log/LogState.java",
                                 "this.commit = recovered.commit();",
                                 "this.commit = recovered.base().index();")
-                        .inWorldsWith(RESTORES)
+                        .withFaults(RESTORES)
                         .caughtBy("COMMIT_SURVIVES", "CORE: is committed up to"),
                 Mutant.of("fork halts only one replica", "forks", "the other members keep serving")
                         .patch(MONITOR, "port.halt(forked.fork());", "port.describe(from);")
-                        .inWorldsWith(RESTORES)
+                        .withFaults(RESTORES)
                         .caughtBy("INCIDENT_FOUND"),
                 Mutant.of("uncommitted tail treated as a fork", "forks", "an ordinary leader change halts the group")
                         .patch(FORKS, "return state.tail().id(state.commit());", "return state.tail().last();")
-                        .inWorldsWith("LATEST_LEVEL", "CUT", "CRASH")
+                        .withFaults("LATEST_LEVEL", "CUT", "CRASH")
                         .caughtBy("CORE: knows to be committed"),
                 Mutant.of("read served before replay", "forks", "a local read after a restart sees an old state")
                         .patch("core/apply/Machine.java", "reads.read(Math.max(index, readsFrom),", "reads.read(index,")
-                        .inWorldsWith("LATEST_LEVEL", "CRASH", "SLOW_MAILBOX")
+                        .withFaults("LATEST_LEVEL", "CRASH", "SLOW_MAILBOX")
                         .caughtBy("COMMIT_SURVIVES"));
     }
 
@@ -49,7 +49,7 @@ final class IncidentMutants {
                                 MONITOR,
                                 "&& !own.containsAll(original.votingNodes());",
                                 "&& own.containsAll(original.votingNodes());")
-                        .inWorldsWith("WIPED_FOUNDER", "LOSS")
+                        .withFaults("WIPED_FOUNDER", "LOSS")
                         .caughtBy("INCIDENT_FOUND"),
                 Mutant.of(
                                 "erased before the deletion commits",
@@ -59,7 +59,7 @@ final class IncidentMutants {
                                 "core/log/LogState.java",
                                 "if (members().deleted() && membersAt(commit).deleted()) {",
                                 "if (members().deleted()) {")
-                        .inWorldsWith("DELETE_GROUP", "LOSS")
+                        .withFaults("DELETE_GROUP", "LOSS")
                         .caughtBy("NO_FALSE_ALARM"),
                 Mutant.of(
                                 "removed node keeps its old members",
@@ -70,7 +70,7 @@ final class IncidentMutants {
                                 + "#itsGatewayLearnsTheCurrentMembersFromTheLeader"),
                 Mutant.of("tombstone never requested", "deletion", "a member that missed the deletion keeps its data")
                         .patch(MONITOR, "port.askIfDeleted(node);", "probe(node);")
-                        .inWorldsWith("DELETE_GROUP", "LOSS")
+                        .withFaults("DELETE_GROUP", "LOSS")
                         .caughtBy("INCIDENT_FOUND"));
     }
 }

@@ -9,7 +9,7 @@ final class LeadershipMutants {
 
     private static final String LEASES = "io.murmuration.core.election.LeaseTest#";
     private static final String SUCCESSIONS = "io.murmuration.core.election.TransferCoordinatorTest#";
-    private static final String HAND_OVERS = "io.murmuration.core.log.LogHandOverTest#";
+    private static final String HAND_OVERS = "io.murmuration.core.log.LogTransferTest#";
 
     private LeadershipMutants() {}
 
@@ -34,13 +34,13 @@ final class LeadershipMutants {
                                 "leases",
                                 "voters that did not grant the lease can elect a leader")
                         .patch(LEADERSHIP, "lease.membersChanged();", "")
-                        .caughtByUnitTest(LEASES + "leaseIsVoidWhenMembersChangeUntilARoundThatStartedAfterwards"),
+                        .caughtByUnitTest(LEASES + "configurationChangeVoidsTheLeaseUntilANewHeartbeatRound"),
                 Mutant.of(
                                 "lease kept after a leadership transfer",
                                 "leases",
                                 "the successor leads while the old lease is still valid")
                         .patch("core/election/TransferCoordinator.java", "lease.forgo();", "")
-                        .caughtByUnitTest(LEASES + "thereIsNoneForTheRestOfATermInWhichSomebodyWasToldToCampaign"));
+                        .caughtByUnitTest(LEASES + "sendingCampaignNowDisablesTheLeaseForTheRestOfTheTerm"));
     }
 
     static List<Mutant> handingOver() {
@@ -54,7 +54,7 @@ final class LeadershipMutants {
                                 "if (order.term() < state.term()) {",
                                 "if (order.term() < 0) {")
                         .caughtByUnitTest(
-                                "io.murmuration.core.election.CandidacyTest#campaignNowOfAnotherTermIsNotObeyed"),
+                                "io.murmuration.core.election.CandidacyTest#campaignNowOfAnotherTermStartsNoElection"),
                 Mutant.of(
                                 "CampaignNow from an abandoned transfer obeyed",
                                 "thesis 3.10",
@@ -64,7 +64,7 @@ final class LeadershipMutants {
                                 "mark != null && now - mark.getValue() < state.timeout;",
                                 "mark != null;")
                         .caughtByUnitTest(
-                                "io.murmuration.core.election.CandidacyTest#campaignNowThatComesLateIsNotObeyed"),
+                                "io.murmuration.core.election.CandidacyTest#campaignNowOlderThanAnElectionTimeoutIsIgnored"),
                 Mutant.of(
                                 "stopping node reports itself healthy",
                                 "graceful shutdown",
@@ -74,30 +74,30 @@ final class LeadershipMutants {
                                 "!state.retiring && state.stalls.healthy(now),",
                                 "state.stalls.healthy(now),")
                         .caughtByUnitTest("io.murmuration.core.election.TransferCoordinatorTest"
-                                + "#whoIsBeingStoppedSaysThatNobodyShouldChooseIt"),
+                                + "#stoppingFollowerReportsUnhealthySoThatItIsNotChosen"),
                 Mutant.of("transfer without catch-up", "thesis 3.10", "a node that lacks entries is asked to campaign")
                         .patch(
                                 "core/log/LeadershipTransfer.java",
                                 "if (phase == Phase.LEVELLING && to != null && level(to)) {",
                                 "if (phase == Phase.LEVELLING && to != null) {")
-                        .caughtByUnitTest(HAND_OVERS + "holdsProposalsBackUntilTheTargetIsLevelAndBeyond"),
+                        .caughtByUnitTest(HAND_OVERS + "proposalsAreHeldBeforeAndAfterTheTargetCatchesUp"),
                 Mutant.of("proposals accepted during a transfer", "thesis 3.10", "the target never catches up")
                         .patch(
                                 "core/log/Leader.java",
                                 "while (!transfer.holdsBack() && !proposals",
                                 "while (!proposals")
-                        .caughtByUnitTest(HAND_OVERS + "holdsProposalsBackUntilTheTargetIsLevelAndBeyond"),
+                        .caughtByUnitTest(HAND_OVERS + "proposalsAreHeldBeforeAndAfterTheTargetCatchesUp"),
                 Mutant.of("successor cannot win", "stalls", "a leader steps down although no other node can be elected")
                         .patch(
                                 "core/election/SuccessorRule.java",
                                 "status.fit() && wins(members, status.last(), heard)",
                                 "status.fit()")
-                        .caughtByUnitTest(SUCCESSIONS + "leaderStaysIfNobodyCouldWinWithoutIt"),
+                        .caughtByUnitTest(SUCCESSIONS + "stalledLeaderStaysIfNoVoterCouldWinWithoutIt"),
                 Mutant.of("transfer cooldown ignored", "stalls", "leadership flaps between nodes")
                         .patch(
                                 "core/election/TransferCooldown.java",
                                 "return ever && now - until < 0;",
                                 "return false;")
-                        .caughtByUnitTest(SUCCESSIONS + "handsOverAtMostOnceInTenTWhateverTheCause"));
+                        .caughtByUnitTest(SUCCESSIONS + "automaticTransfersAreAtLeastTenElectionTimeoutsApart"));
     }
 }

@@ -70,7 +70,7 @@ final class LogMutants {
                                 APPEND,
                                 "boolean same = tail.term(previous.index()) == previous.term();",
                                 "boolean same = true;")
-                        .caughtByUnitTest(TESTS + "LogFollowerTest#hintsWhereTheLogsPart"),
+                        .caughtByUnitTest(TESTS + "LogFollowerTest#mismatchReplyHintsWhereTheLogsDiverge"),
                 Mutant.of("conflict not detected", "§5.3", "a conflicting entry is kept and acknowledged")
                         .patch(
                                 APPEND,
@@ -241,7 +241,9 @@ final class LogMutants {
                                 "durability",
                                 "the write of a replaced entry marks its replacement as durable")
                         .patch(DURABILITY, "earlier.last = Math.min(earlier.last, first - 1);", "")
-                        .caughtByUnitTest(TESTS + "LogFollowerTest#abaOfAsynchronousWrites"));
+                        .caughtByUnitTest(
+                                TESTS
+                                        + "LogFollowerTest#entryThatIsReplacedAndRewrittenIsAcknowledgedOnlyAfterItsLastWrite"));
     }
 
     static List<Mutant> answers() {
@@ -262,7 +264,7 @@ final class LogMutants {
                                 "another node may hold the entry and win an election")
                         .patch(PROPOSALS, "if (run.last() > commit) {", "if (run.last() > state.tail().lastIndex()) {")
                         .caughtByUnitTest(
-                                TESTS + "LogLeaderTest#saysSurelyNotOnlyWhenAnotherEntryIsCommittedAtThatIndex"),
+                                TESTS + "LogLeaderTest#commandIsReportedLostOnlyOnceAnotherEntryCommitsAtItsIndex"),
                 Mutant.of(
                                 "read before the first commit of the term",
                                 "§8",
@@ -272,16 +274,16 @@ final class LogMutants {
                 Mutant.of("read index fixed at the start of the term", "thesis 6.4", "a read misses later commits")
                         .patch(
                                 LEADER,
-                                "message.life(), message.id(), state.commit(), term",
-                                "message.life(), message.id(), noOp, term")
+                                "message.gatewayId(), message.id(), state.commit(), term",
+                                "message.gatewayId(), message.id(), noOp, term")
                         .caughtBy("REAL_TIME"),
                 Mutant.of("read answered by Log alone", "thesis 6.4", "a read is served without confirming leadership")
                         .patch(
                                 LEADER,
-                                "new Effect.ConfirmRead(read.asker(), message.life(), message.id(),"
+                                "new Effect.ConfirmRead(read.client(), message.gatewayId(), message.id(),"
                                         + " state.commit(), term)",
-                                "new Effect.Answer(read.asker(), new io.murmuration.core.model.ClientRpc.ReadReady("
-                                        + "message.life(), message.id(), state.commit()))")
+                                "new Effect.Answer(read.client(), new io.murmuration.core.model.ClientRpc.ReadReady("
+                                        + "message.gatewayId(), message.id(), state.commit()))")
                         .caughtByUnitTest(TESTS + "LogLeaderTest#aReadTakesTheCommitIndexAndIsConfirmedByElection"));
     }
 }

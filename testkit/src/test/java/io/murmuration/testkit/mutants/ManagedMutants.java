@@ -5,10 +5,10 @@ import java.util.List;
 /** Bugs in timers, effects, idempotency keys and dry runs. */
 final class ManagedMutants {
     private static final String STATE = "core/apply/AppliedState.java";
-    private static final String TASKS = "core/apply/LeaderTasks.java";
+    private static final String TASKS = "core/apply/leader/LeaderTasks.java";
     private static final String TABLES = "core/apply/ManagedTables.java";
-    private static final String TICKS = "core/apply/TickSchedule.java";
-    private static final String RECEIVERS = "core/apply/Receivers.java";
+    private static final String TICKS = "core/apply/leader/TickSchedule.java";
+    private static final String RECEIVERS = "core/apply/leader/Receivers.java";
     private static final String RELAYED = "io.murmuration.core.apply.RelayedEffectsTest#";
 
     private ManagedMutants() {}
@@ -57,21 +57,21 @@ final class ManagedMutants {
                         .amongGroups(3)
                         .caughtBy("EFFECT_ID"),
                 Mutant.of("a failed effect is dropped", "effects", "an effect is never performed")
-                        .patch("core/apply/Deliveries.java", "retries.add(head);", "")
+                        .patch("core/apply/leader/Deliveries.java", "retries.add(head);", "")
                         .withJobs("UNRELIABLE_RECEIVER")
                         .caughtBy("EFFECT_DELIVERED"),
                 Mutant.of("a dry run ignores the backlog", "effects", "the backlog is unbounded")
-                        .patch("core/apply/DryRunCopy.java", "copy.enforceBacklog();", "")
+                        .patch("core/apply/leader/DryRunCopy.java", "copy.enforceBacklog();", "")
                         .withJobs("UNRELIABLE_RECEIVER")
                         .caughtBy("BACKLOG_BOUND"),
                 Mutant.of("a received command has no headroom", "effects", "two full groups wait for each other")
                         .patch(
-                                "core/apply/EffectBacklog.java",
+                                "core/apply/tables/EffectBacklog.java",
                                 "2 * Math.min(limit.effects(), Integer.MAX_VALUE / 2),",
                                 "limit.effects(),")
                         .caughtByUnitTest(RELAYED + "aReceivedCommandMayUseTwiceTheBacklog"),
                 Mutant.of("a dry run ignores what is sent", "effects", "a sent command can never be logged")
-                        .patch("core/apply/DryRunCopy.java", "copy.limitRelayed(commandBytesMax);", "")
+                        .patch("core/apply/leader/DryRunCopy.java", "copy.limitRelayed(commandBytesMax);", "")
                         .caughtByUnitTest(RELAYED + "refusesACallersCommandThatSendsTooMuchButDropsNoTimer"),
                 Mutant.of("an unavailable receiver is not probed", "effects", "a storm of requests")
                         .patch(RECEIVERS, "receiver.pauses > 0 ? 1 : limits.concurrency()", "limits.concurrency()")

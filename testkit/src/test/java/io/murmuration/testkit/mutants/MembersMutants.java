@@ -8,14 +8,14 @@ final class MembersMutants {
     private static final String CHANGE = "core/log/MembershipCoordinator.java";
     private static final String STATE = "core/log/LogState.java";
     private static final String PREFIX = "core/log/CompactedPrefix.java";
-    private static final String FOUNDING = "core/founding/Founding.java";
+    private static final String FOUNDING = "core/bootstrap/Bootstrap.java";
 
     private static final String CHANGES = "io.murmuration.core.log.LogChangeTest#";
     private static final String STORIES = "io.murmuration.core.log.LogChangeStoriesTest#";
-    private static final String ORDERS = "io.murmuration.core.log.LogOrdersTest#";
+    private static final String ORDERS = "io.murmuration.core.log.LogAdminRequestsTest#";
     private static final String FOLLOWER = "io.murmuration.core.log.LogFollowerTest#";
     private static final String SNAPSHOTS = "io.murmuration.core.log.LogSnapshotTest#";
-    private static final String FOUNDINGS = "io.murmuration.core.founding.FoundingTest#";
+    private static final String FOUNDINGS = "io.murmuration.core.bootstrap.BootstrapTest#";
 
     private MembersMutants() {}
 
@@ -60,15 +60,15 @@ final class MembersMutants {
                                 "|| state.commit() < noOp || pending()) { return; }",
                                 "|| state.commit() < noOp || (pending() && !state.members().joint())) { return; }")
                         .patch(CHANGE, "if (pending()) { throw", "if (pending() && !state.members().joint()) { throw")
-                        .caughtByUnitTest(CHANGES + "jointMembersAreCommittedByBothMajoritiesAndFinalOnesByTheNew"),
+                        .caughtByUnitTest(CHANGES + "jointConfigurationNeedsBothMajoritiesAndTheFinalOneOnlyTheNew"),
                 Mutant.of(
                                 "membership change before the term's first commit",
                                 "membership",
                                 "a change conflicts with an earlier leader's uncommitted change")
                         .patch(
                                 CHANGE,
-                                "if (state.commit() < noOp) { return new Underway",
-                                "if (false) { return new Underway")
+                                "if (state.commit() < noOp) { return new InProgress",
+                                "if (false) { return new InProgress")
                         .patch(
                                 CHANGE,
                                 "|| state.commit() < noOp || pending()) { return; }",
@@ -79,7 +79,7 @@ final class MembersMutants {
                                 CHANGE,
                                 "if (current != null && !current.goal.same(goal)) {",
                                 "if (current != null && !current.goal.same(goal)) { begin(goal, now); } if (false) {")
-                        .caughtByUnitTest(CHANGES + "oneChangeAtATimeButTheSameOneTwiceIsOne"),
+                        .caughtByUnitTest(CHANGES + "declinesASecondChangeButMergesAnEquivalentOne"),
                 Mutant.of(
                                 "configuration takes effect at commit",
                                 "§6",
@@ -97,7 +97,7 @@ final class MembersMutants {
                         .caughtBy("COMMITTED_IS_DURABLE", "CORE", "LIVENESS", "LEADER_COMPLETENESS", "WON_BY_MAJORITY"),
                 Mutant.of("configuration not rolled back", "§6", "a truncated configuration stays current")
                         .patch(STATE, "members.truncated(from);", "")
-                        .caughtByUnitTest(FOLLOWER + "membersAreInForceWhenAppendedAndRolledBackWhenTruncated"),
+                        .caughtByUnitTest(FOLLOWER + "configurationTakesEffectWhenAppendedAndRevertsWhenTruncated"),
                 Mutant.of("learners counted", "thesis 4.2.1", "a learner counts toward a majority")
                         .patch(
                                 QUORUM,
@@ -114,7 +114,7 @@ final class MembersMutants {
                         .caughtByUnitTest(CHANGES + "aLearnerIsPromotedOnlyAfterARoundThatWasShort"),
                 Mutant.of("unreachable voters accepted", "§6", "a membership change leaves the group without a quorum")
                         .patch(CHANGE, "&& current.canDecide(target, state.self(), replication, now);", ";")
-                        .caughtByUnitTest(STORIES + "aChangeWhoseVotersDoNotAnswerIsDeclined"),
+                        .caughtByUnitTest(STORIES + "changeIsDeclinedIfAMajorityOfTheNewVotersIsUnreachable"),
                 Mutant.of("removed leader counts itself", "§6", "a leader commits its own removal with a minority")
                         .patch(
                                 "core/log/Leader.java",
@@ -138,23 +138,23 @@ final class MembersMutants {
                                 "if (seen == null || !seen.ticket().equals(message.ticket())) {",
                                 "if (seen == null) { remember(order, new Known(new Ticket(term, ++tickets), null));"
                                         + " return true; } if (false) {")
-                        .caughtByUnitTest(ORDERS + "aCopyThatNobodyWaitsForBeginsNothing"),
+                        .caughtByUnitTest(ORDERS + "requestWithoutACurrentTicketStartsNoChange"),
                 Mutant.of(
                                 "completed admin requests forgotten",
                                 "membership",
                                 "a retried admin request takes effect twice")
                         .patch(
                                 CHANGE,
-                                "return members.joint() || pending() ? new Underway(how())"
-                                        + " : new Settled(members.bare());",
+                                "return members.joint() || pending() ? new InProgress(how())"
+                                        + " : new Completed(members.bare());",
                                 "return null;")
-                        .caughtByUnitTest(ORDERS + "whatAnEarlierLeaderHasSettledIsNotDoneAgain"),
+                        .caughtByUnitTest(ORDERS + "changeThatAnEarlierLeaderCompletedIsNotRepeated"),
                 Mutant.of(
                                 "admin request completed without a log entry",
                                 "thesis 6.4",
                                 "an isolated leader answers from a stale configuration")
                         .patch(CHANGE, "if (waiters.allIn(members)) { end(", "if (true) { end(")
-                        .caughtByUnitTest(ORDERS + "aLeaderThatCommitsNothingSettlesNothing"));
+                        .caughtByUnitTest(ORDERS + "requestThatChangesNothingCompletesOnlyAfterACommit"));
     }
 
     static List<Mutant> joining() {
@@ -167,13 +167,14 @@ final class MembersMutants {
                                 STATE,
                                 "return members.inForce().votes(self) || decidedMembers().votes(self);",
                                 "return members.inForce().votes(self);")
-                        .caughtByUnitTest(FOLLOWER + "mayStandUntilItsRemovalIsCommittedAndAgainWhenItIsRolledBack"),
+                        .caughtByUnitTest(
+                                FOLLOWER + "removedNodeMayCampaignUntilItsRemovalCommitsAndAfterItIsTruncated"),
                 Mutant.of("learners campaign", "thesis 4.2.1", "a learner raises the term and may become leader")
                         .patch(
                                 STATE,
                                 "return members.inForce().votes(self) || decidedMembers().votes(self);",
                                 "return members.inForce().contains(self) || decidedMembers().votes(self);")
-                        .caughtByUnitTest(FOLLOWER + "aNodeThatWasInvitedWithoutMembersNeverStandsUntilTheLogNamesIt"),
+                        .caughtByUnitTest(FOLLOWER + "invitedNodeMayNotCampaignUntilTheLogMakesItAVoter"),
                 Mutant.of(
                                 "invitation for another incarnation accepted",
                                 "bootstrap",
@@ -183,7 +184,7 @@ final class MembersMutants {
                                 "List.of(), List.of(), List.of(invited.you()));",
                                 "List.of(), List.of(), List.of(self));")
                         .patch(FOUNDING, "return invited.you().equals(self) ? heardOf", "return true ? heardOf")
-                        .caughtByUnitTest(FOUNDINGS + "anInvitationForAnotherLifeOfTheDiskIsNothing"),
+                        .caughtByUnitTest(FOUNDINGS + "invitationForAnotherIncarnationIsIgnored"),
                 Mutant.of(
                                 "later configuration stored as the initial one",
                                 "bootstrap",
@@ -198,13 +199,13 @@ final class MembersMutants {
                                 "bootstrap",
                                 "one log starts without a configuration, unlike the others")
                         .patch(FOUNDING, "return atZero.equals(Members.NONE) ? List.of() : persist(", "return persist(")
-                        .caughtByUnitTest(FOUNDINGS + "nobodyJoinsWithoutTheMembersThatTheGroupWasFoundedWith"),
+                        .caughtByUnitTest(FOUNDINGS + "nodeDoesNotJoinUntilItLearnsTheInitialMembers"),
                 Mutant.of(
                                 "initial members lost in compaction",
                                 "compaction",
                                 "a node that joins later cannot learn the initial members")
                         .patch(PREFIX, "state.founded(), members,", "Members.NONE, members,")
-                        .caughtByUnitTest(SNAPSHOTS + "theBaseNamesTheMembersInForceThere"),
+                        .caughtByUnitTest(SNAPSHOTS + "compactionRecordsTheConfigurationAtTheNewBase"),
                 Mutant.of(
                                 "two incarnations share sequence numbers",
                                 "incarnations",
@@ -213,7 +214,7 @@ final class MembersMutants {
                                 "core/log/Replication.java",
                                 "next, incarnation * INCARNATION_SEQUENCES, now);",
                                 "next, 0, now);")
-                        .caughtByUnitTest(STORIES + "whatOneLifeIsToldIsNotAnsweredByTheOther"),
+                        .caughtByUnitTest(STORIES + "replyToAnAppendThatWasMeantForAnotherIncarnationIsIgnored"),
                 Mutant.of(
                                 "only the newer incarnation receives entries",
                                 "incarnations",
@@ -222,7 +223,7 @@ final class MembersMutants {
                                 "core/log/Replication.java",
                                 "for (Peer peer : members.everyone().toList()) {",
                                 "for (Peer peer : members.reachable()) {")
-                        .caughtByUnitTest(STORIES + "aVoterWhoseDiskComesBackIsFedByANewLeaderToo"),
+                        .caughtByUnitTest(STORIES + "newLeaderReplicatesToTheOldIncarnationOfAVoterBeingReplaced"),
                 Mutant.of(
                                 "vote of another incarnation counted",
                                 "incarnations",
@@ -233,6 +234,6 @@ final class MembersMutants {
                                 "if (asked) { members.everyone().filter(peer -> peer.node().equals(from.node()))"
                                         + ".forEach(granted::add); }")
                         .caughtByUnitTest("io.murmuration.core.election."
-                                + "CandidacyTest#countsNeitherStrangersNorLearnersNorOtherIncarnations"));
+                                + "CandidacyTest#ignoresVotesOfNonMembersLearnersAndOtherIncarnations"));
     }
 }

@@ -56,18 +56,18 @@ record Mutant(
     }
 
     /** Allows only these faults. */
-    Mutant inWorldsWith(String... names) {
+    Mutant withFaults(String... names) {
         return new Mutant(name, source, breaks, bug, expected, unitTest, String.join(",", names), from, groups);
     }
 
     /** Allows only these faults, and runs the state machine that has timers, effects and idempotency keys. */
     Mutant withJobs(String... names) {
-        return inWorldsWith(SimulatorTrial.JOBS + String.join(",", names));
+        return withFaults(SimulatorTrial.JOBS + String.join(",", names));
     }
 
     /** Runs the built-in sharded service with only these faults. */
     Mutant withShards(String... names) {
-        return inWorldsWith(SimulatorTrial.SHARDS + String.join(",", names));
+        return withFaults(SimulatorTrial.SHARDS + String.join(",", names));
     }
 
     /** Starts the search at this seed, for a bug that few runs expose. */

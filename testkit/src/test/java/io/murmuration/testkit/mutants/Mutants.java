@@ -39,7 +39,7 @@ final class Mutants {
         all.addAll(OtherMutants.gateway());
         all.addAll(GroupMutants.among());
         all.addAll(GroupMutants.batching());
-        all.addAll(DozeMutants.dozing());
+        all.addAll(QuiescenceMutants.quiescent());
         all.addAll(DepartureMutants.gone());
         all.addAll(UpgradeMutants.activation());
         all.addAll(UpgradeMutants.pausing());

@@ -22,7 +22,7 @@ final class MutantsIT {
 
     @ParameterizedTest
     @MethodSource("mutants")
-    void isFoundByWhatWasNamed(Mutant mutant) {
+    void eachMutantIsCaughtByItsExpectedCheck(Mutant mutant) {
         Hunt hunt = Hunt.of(mutant, mutant.from());
 
         Finding finding = hunt.finding();

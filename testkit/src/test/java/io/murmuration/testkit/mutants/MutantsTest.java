@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class MutantsTest {
     @ParameterizedTest
     @MethodSource("io.murmuration.testkit.mutants.Mutants#all")
-    void changesCodeThatIsThere(Mutant mutant) {
+    void eachMutantPatchStillApplies(Mutant mutant) {
         assertThat(PatchedCode.patched(mutant.bug())).isNotEmpty();
     }
 
@@ -32,7 +32,7 @@ final class MutantsTest {
     }
 
     @Test
-    void thePageCountsThem() throws IOException {
+    void verificationPageStatesTheCurrentMutantCounts() throws IOException {
         List<Mutant> all = Mutants.all();
         long simulated =
                 all.stream().filter(mutant -> mutant.unitTest() == null).count();

@@ -24,9 +24,9 @@ final class OtherMutants {
                                 "the Store acknowledges records that a crash can lose")
                         .patch(
                                 "testkit/sim/node/SimStore.java",
-                                "disk.write(write, node.lifeOf(ActorKind.STORE));",
+                                "disk.write(write, node.instanceOf(ActorKind.STORE));",
                                 "acknowledge(write.owner(), write.sequence());"
-                                        + " disk.write(write, node.lifeOf(ActorKind.STORE));")
+                                        + " disk.write(write, node.instanceOf(ActorKind.STORE));")
                         .caughtBy("BALLOT_FIRST", "ACKNOWLEDGED_IS_DURABLE"),
                 Mutant.of(
                                 "truncation lost in replay",
@@ -40,22 +40,21 @@ final class OtherMutants {
                         .caughtBy("CORE: The journal holds entry", "NEVER_FORGETS"),
                 Mutant.of("every initial member bootstraps", "bootstrap", "several nodes each create the group")
                         .patch(
-                                "core/founding/Founding.java",
-                                "this.founds = mayFound && first;",
-                                "this.founds = mayFound;")
+                                "core/bootstrap/Bootstrap.java",
+                                "this.founds = mayBootstrap && first;",
+                                "this.founds = mayBootstrap;")
                         .caughtBy("FOUNDED_ONCE"),
                 Mutant.of(
                                 "empty disk reported too early",
                                 "bootstrap",
                                 "a node sends an incarnation that is not durable")
                         .patch(
-                                "core/founding/Founding.java",
+                                "core/bootstrap/Bootstrap.java",
                                 "return inFlight == null ? List.of(new Send(to, new Empty(self.incarnation())))"
                                         + " : List.of();",
                                 "return List.of(new Send(to, new Empty(self.incarnation())));")
                         .caughtByUnitTest(
-                                "io.murmuration.core.founding.FoundingTest#saysThatItIsEmptyOnlyOnceItsIncarna"
-                                        + "tionIsDurable"));
+                                "io.murmuration.core.bootstrap.BootstrapTest#reportsEmptyOnlyOnceItsIncarnationIsDurable"));
     }
 
     static List<Mutant> machine() {
@@ -70,31 +69,32 @@ final class OtherMutants {
                                 "LogTime now = time.at(entry.timeMillis() + (answers == null ? 0 : 1));")
                         .caughtBy("LOG_TIME"),
                 Mutant.of("no deduplication", "§8, thesis 6.3", "a retried command takes effect again")
-                        .patch(SESSIONS, "return session.outcomes.get(proposed.serial());", "return null;")
+                        .patch(SESSIONS, "return session.outcomes.get(proposed.sequence());", "return null;")
                         .caughtBy("EXACTLY_ONCE"),
                 Mutant.of("newest reply returned for an older command", "thesis 6.3", "a session caches only one reply")
                         .patch(
                                 SESSIONS,
-                                "return session.outcomes.get(proposed.serial());",
+                                "return session.outcomes.get(proposed.sequence());",
                                 "List<Outcome> all = session.outcomes.all();"
                                         + " Outcome newest = all.isEmpty() ? null : all.get(all.size() - 1);"
-                                        + " return newest == null || newest.serial() < proposed.serial() ? null"
-                                        + " : new Outcome(proposed.serial(), newest.index(), newest.reply());")
+                                        + " return newest == null || newest.sequence() < proposed.sequence() ? null"
+                                        + " : new Outcome(proposed.sequence(), newest.index(), newest.reply());")
                         .from(40)
                         .caughtBy("TRUE_ANSWER", "REAL_TIME"),
                 Mutant.of(
                                 "sequence number below the lowest applied",
                                 "sessions",
                                 "a late copy of an answered command takes effect again")
-                        .patch(SESSIONS, "if (proposed.serial() < session.lowest) {", "if (proposed.serial() < 0) {")
-                        .caughtByUnitTest("io.murmuration.core.apply.SessionsTest#neverAppliesASerialBelowTheLowest"),
+                        .patch(SESSIONS, "if (proposed.sequence() < session.lowest) {", "if (proposed.sequence() < 0) {")
+                        .caughtByUnitTest(
+                                "io.murmuration.core.apply.SessionsTest#neverAppliesASequenceNumberBelowTheLowWatermark"),
                 Mutant.of(
                                 "unknown session treated as new",
                                 "thesis 6.3",
                                 "a retry in an expired session is applied again")
                         .patch(
                                 SESSIONS,
-                                "return new Outcome(proposed.serial(), 0, new Reply.SessionUnknown());",
+                                "return new Outcome(proposed.sequence(), 0, new Reply.SessionUnknown());",
                                 "return null;")
                         .caughtByUnitTest("io.murmuration.core.apply.SessionsTest#refusesAnUnknownSession"),
                 Mutant.of("log time runs backwards", "log time", "the leader's clock is used even if it goes back")
@@ -141,24 +141,23 @@ final class OtherMutants {
                                 "a command sent in a lost session may have been applied")
                         .patch(
                                 COMMANDS,
-                                "backlog.removeAll(); inFlight.releaseAll(); life",
+                                "backlog.removeAll(); inFlight.releaseAll(); gatewayId",
                                 "backlog.removeAll(); all.forEach(command -> command.copies.forget());"
-                                        + " inFlight.releaseAll(); life")
+                                        + " inFlight.releaseAll(); gatewayId")
                         .patch(
                                 "core/client/SentCopies.java",
                                 "int sent() {",
                                 "void forget() { open = NONE; } int sent() {")
                         .caughtByUnitTest(
-                                "io.murmuration.core.client.RenewalTest#saysUnknownOfWhatLeftInASessionThatHas"
-                                        + "EndedAndWasNotAnswered"),
+                                "io.murmuration.core.client.RenewalTest#unansweredCommandOfAnEndedSessionFailsAsUnknown"),
                 Mutant.of(
                                 "lowest sequence number skips pending commands",
                                 "sessions",
                                 "the Machine evicts a reply that its client still awaits")
                         .patch(
                                 COMMANDS,
-                                "search.asking(); long lowest = backlog.lowestOr(nextSerial);",
-                                "search.asking(); long lowest = nextSerial;")
+                                "search.asking(); long lowest = backlog.lowestOr(nextSequence);",
+                                "search.asking(); long lowest = nextSequence;")
                         .caughtBy("LIVENESS"),
                 Mutant.of(
                                 "session of another Gateway instance accepted",
@@ -166,7 +165,7 @@ final class OtherMutants {
                                 "a late reply to a dead process opens a session")
                         .patch(
                                 COMMANDS,
-                                "if (!opened.life().equals(life) || (session != 0 && !mustRenew(now))) {",
+                                "if (!opened.gatewayId().equals(gatewayId) || (session != 0 && !mustRenew(now))) {",
                                 "if (session != 0) {")
                         .caughtBy("TRUE_ANSWER", "LIVENESS"),
                 Mutant.of(
@@ -175,16 +174,16 @@ final class OtherMutants {
                                 "a command gets the reply of an older one with the same sequence number")
                         .patch(
                                 COMMANDS,
-                                "if (!outcomes.life().equals(life) || session == 0 || outcomes.session() != session) {",
+                                "if (!outcomes.gatewayId().equals(gatewayId) || session == 0 || outcomes.session() != session) {",
                                 "if (session == 0) {")
                         .caughtBy("TRUE_ANSWER", "REAL_TIME"),
                 Mutant.of(
                                 "refusal for another Gateway instance accepted",
                                 "command outcomes",
                                 "a late refusal counts for a copy that was not refused")
-                        .patch(COMMANDS, "if (!refused.life().equals(life)) {", "if (refused.serials() == null) {")
+                        .patch(COMMANDS, "if (!refused.gatewayId().equals(gatewayId)) {", "if (refused.sequences() == null) {")
                         .caughtByUnitTest(
-                                "io.murmuration.core.client.CommandTrackerTest#ignoresAnswersToAnotherLifeOrSession"),
+                                "io.murmuration.core.client.CommandTrackerTest#ignoresAnswersForAnotherGatewayInstanceOrSession"),
                 Mutant.of(
                                 "read shares an earlier read index",
                                 "reads",

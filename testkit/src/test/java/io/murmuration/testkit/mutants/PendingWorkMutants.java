@@ -5,8 +5,8 @@ import java.util.List;
 /** Bugs in timers, effects and idempotency keys that need a full backlog, another release or an operator. */
 final class PendingWorkMutants {
     private static final String STATE = "core/apply/AppliedState.java";
-    private static final String DRY_RUNS = "core/apply/DryRuns.java";
-    private static final String RESUMES = "core/apply/ResumeSchedule.java";
+    private static final String DRY_RUNS = "core/apply/leader/DryRuns.java";
+    private static final String RESUMES = "core/apply/leader/ResumeSchedule.java";
     private static final String RUNNER = "actor/driver/EffectRunner.java";
     private static final String HELD = "io.murmuration.core.apply.HeldTimersTest#";
     private static final String ANY_KEY =
@@ -55,7 +55,7 @@ final class PendingWorkMutants {
     static List<Mutant> redeployment() {
         return List.of(
                 Mutant.of("stored timers are not checked", "timers", "a rollout looks healthy until a timer is due")
-                        .patch("core/apply/UnreadableValues.java", "timers.add(timer);", "")
+                        .patch("core/apply/leader/UnreadableValues.java", "timers.add(timer);", "")
                         .caughtByUnitTest(HELD + "theCheckOfStoredValuesFindsATimerLongBeforeItIsDue"),
                 Mutant.of("a timer that is set aside is dropped", "timers", "a retry finds nothing")
                         .patch(
@@ -75,7 +75,7 @@ final class PendingWorkMutants {
                                 STATE,
                                 "} else if (aborted == null) { Folded<S> folded = admitted(timer,",
                                 "} else if (aborted == null && (enforcesBacklog"
-                                        + " || UnreadableValues.whyNot(timer, machine, codec) == null)) {"
+                                        + " || io.murmuration.core.apply.leader.UnreadableValues" + ".whyNot(timer, machine, codec) == null)) {"
                                         + " Folded<S> folded = admitted(timer,")
                         .patch(
                                 STATE,
@@ -118,7 +118,7 @@ final class PendingWorkMutants {
                                 "Kind.carriedOut(outcome.reply()), 0);")
                         .caughtByUnitTest(HELD + "anOperatorDiscardsATimerOnceAndCannotRetryOneThatIsNotSetAside"),
                 Mutant.of("a discarded effect is still retried", "effects", "a receiver gets what an operator removed")
-                        .patch("core/apply/Deliveries.java", "retries.remove(head);", "")
+                        .patch("core/apply/leader/Deliveries.java", "retries.remove(head);", "")
                         .withJobs("UNRELIABLE_RECEIVER")
                         .from(28)
                         .caughtBy("EFFECT_ORDER"),

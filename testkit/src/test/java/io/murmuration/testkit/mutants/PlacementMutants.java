@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Bugs in groups whose replicas an application moves between nodes. */
 final class PlacementMutants {
-    private static final String PLACED = "io.murmuration.core.founding.PlacedFoundingTest#";
+    private static final String PLACED = "io.murmuration.core.bootstrap.PlacedBootstrapTest#";
 
     private PlacementMutants() {}
 
@@ -12,13 +12,13 @@ final class PlacementMutants {
         return List.of(
                 Mutant.of("client added as a learner", "thesis 4.2.1", "a move waits for a replica that does not exist")
                         .patch(
-                                "core/founding/Founding.java",
-                                "(rpc instanceof AreYouEmpty && !isClient(from))",
-                                "rpc instanceof AreYouEmpty")
+                                "core/bootstrap/Bootstrap.java",
+                                "(rpc instanceof BootstrapProbe && !isClient(from))",
+                                "rpc instanceof BootstrapProbe")
                         .caughtByUnitTest(PLACED + "neverTakesAClientForItsNodesReplica"),
                 Mutant.of("removed replica asks only former peers", "thesis 4.2.3", "its data is never erased")
-                        .patch("core/founding/PeerMonitor.java", "nodes.addAll(rotation.next(contacts));", "")
-                        .caughtByUnitTest("io.murmuration.core.founding.PeerMonitorTest"
+                        .patch("core/bootstrap/PeerMonitor.java", "nodes.addAll(rotation.next(contacts));", "")
+                        .caughtByUnitTest("io.murmuration.core.bootstrap.PeerMonitorTest"
                                 + "#aPlacedReplicaWithoutALeaderAsksEveryNodeInTurnAndNewContactsAtOnce"),
                 Mutant.of("old configuration replaces a client's members", "§8", "a move stalls the client's requests")
                         .patch(

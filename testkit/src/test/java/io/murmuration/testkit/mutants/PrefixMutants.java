@@ -41,13 +41,13 @@ final class PrefixMutants {
                                 PREFIX,
                                 "base(tail.id(target), state.membersAt(target))",
                                 "base(tail.id(target), state.members())")
-                        .caughtByUnitTest(DROPPING + "theBaseNamesTheMembersInForceThere"),
+                        .caughtByUnitTest(DROPPING + "compactionRecordsTheConfigurationAtTheNewBase"),
                 Mutant.of(
                                 "pin ignored",
                                 "snapshot transfer",
                                 "the leader compacts entries that a downloading follower still needs")
                         .patch("core/log/Leader.java", "return replication.pin(now);", "return CompactedPrefix.NO_PIN;")
-                        .caughtByUnitTest(DROPPING + "keepsTheLogBehindASnapshotThatIsBeingPulled"),
+                        .caughtByUnitTest(DROPPING + "keepsTheEntriesAfterASnapshotThatIsBeingPulled"),
                 Mutant.of(
                                 "snapshots released before the base is durable",
                                 "compaction",
@@ -80,16 +80,16 @@ final class PrefixMutants {
                 Mutant.of("suffix kept although the terms differ", "§7", "entries from another history are kept")
                         .patch(
                                 PREFIX,
-                                "boolean follows = state.tail().holds(coming.last());",
-                                "boolean follows = coming.last().index() <= state.tail().lastIndex();")
-                        .caughtByUnitTest(INSTALLING + "dropsEverythingIfTheLogHoldsAnotherEntryThere"),
+                                "boolean follows = state.tail().holds(incoming.last());",
+                                "boolean follows = incoming.last().index() <= state.tail().lastIndex();")
+                        .caughtByUnitTest(INSTALLING + "discardsTheLogIfItConflictsWithTheSnapshotsLastEntry"),
                 Mutant.of(
                                 "suffix dropped although it matches",
                                 "§7",
                                 "acknowledged entries after the snapshot are lost")
                         .patch(
                                 PREFIX,
-                                "EntryId kept = follows && end.index() > coming.last().index() ? end : null;",
+                                "EntryId kept = follows && end.index() > incoming.last().index() ? end : null;",
                                 "EntryId kept = follows && end.index() < 0 ? end : null;")
                         .caughtByUnitTest(INSTALLING + "keepsWhatFollowsTheSnapshotIfTheLogHoldsItsLastEntry"),
                 Mutant.of("commit index not raised by a snapshot", "§7", "the commit index stays below the base")
@@ -112,9 +112,9 @@ final class PrefixMutants {
                                 "the Machine is ahead of what would survive a crash")
                         .patch(
                                 PREFIX,
-                                "if (coming != null && sequence >= installingSequence) {",
-                                "if (coming != null) {")
-                        .caughtByUnitTest(INSTALLING + "theStateIsReplacedOnlyWhenTheLogRestsOnTheSnapshotDurably"),
+                                "if (incoming != null && sequence >= installingSequence) {",
+                                "if (incoming != null) {")
+                        .caughtByUnitTest(INSTALLING + "stateIsRestoredOnlyOnceTheInstallRecordIsDurable"),
                 Mutant.of(
                                 "snapshot acknowledged before it is durable",
                                 "figure 2",
@@ -139,7 +139,7 @@ final class PrefixMutants {
                                 PREFIX,
                                 "(last.index() > state.commit() ? leads : !restores(last))",
                                 "(last.index() <= state.commit() && !restores(last))")
-                        .caughtByUnitTest(INSTALLING + "aLeaderReplacesNothing"),
+                        .caughtByUnitTest(INSTALLING + "leaderInstallsNoSnapshot"),
                 Mutant.of("older snapshot installed", "applying", "an older state replaces a newer one")
                         .patch(
                                 PREFIX,
@@ -181,7 +181,7 @@ final class PrefixMutants {
                                 "compaction",
                                 "the vote is deleted with the compacted records")
                         .patch(
-                                "core/model/LastBallot.java",
+                                "core/model/storage/LastBallot.java",
                                 "base.members(), last, base.last()",
                                 "base.members(), base.ballot(), base.last()")
                         .caughtBy("CORE: no ballot above", "NEVER_FORGETS", "TERM_NEVER_FALLS", "ONE_VOTE"),
@@ -195,13 +195,13 @@ final class PrefixMutants {
                                 "int at = entries.isEmpty() ? -1 : (int) (base.index() - first());"
                                         + " if (kept == null || at < 0 || at >= entries.size()"
                                         + " || !entries.get(at).id().equals(base)) {")
-                        .caughtByUnitTest(MODEL + "ReplayTest#replayDoesNotJudgeTheBaseOfAnInstalledSnapshotAnew"),
+                        .caughtByUnitTest(MODEL + "ReplayTest#doesNotRecheckTheBaseOfAnInstalledSnapshotAgainstTheLog"),
                 Mutant.of(
                                 "one journal record too many deleted",
                                 "compaction",
                                 "a record that is still needed is deleted")
                         .patch(
-                                "core/model/JournalPrefix.java",
+                                "core/model/storage/JournalPrefix.java",
                                 "live == null ? sequence : Math.min(live.sequence(), sequence)) - 1;",
                                 "live == null ? sequence : Math.min(live.sequence(), sequence) + 1) - 1;")
                         .caughtBy("CORE: records are missing", "NEVER_FORGETS"));

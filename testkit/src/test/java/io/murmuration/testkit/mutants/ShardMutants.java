@@ -29,18 +29,18 @@ final class ShardMutants {
                                 FENCING,
                                 "the old map's majority serves once the survivor has left")
                         .patch(
-                                "core/founding/PeerMonitor.java",
+                                "core/bootstrap/PeerMonitor.java",
                                 "if (probes && predecessors.superseded() && Deadline.due(fenceAt, now)) {",
                                 "if (fenceAt == now + 1) {")
-                        .caughtByUnitTest("io.murmuration.core.founding.PeerMonitorTest#"
+                        .caughtByUnitTest("io.murmuration.core.bootstrap.PeerMonitorTest#"
                                 + "aRecoveredGroupWithALeaderKeepsLookingForItsPredecessor"),
                 Mutant.of("learner of a superseded group never halts", FENCING, "its node cannot reach the shard")
                         .patch(NODE + "Fence.java", "(replica.participates() && status.leader() == null)", "false")
                         .caughtByUnitTest(
                                 "io.murmuration.sharding.node.FenceTest#haltsALearnerThatStaysWithoutALeader"),
                 Mutant.of("joining node follows a halted group", "routing", "its requests and its move never end")
-                        .patch("core/founding/Founding.java", "elsewhere = serving;", "serving = elsewhere;")
-                        .caughtByUnitTest("io.murmuration.core.founding.PlacedFoundingTest#"
+                        .patch("core/bootstrap/Bootstrap.java", "elsewhere = serving;", "serving = elsewhere;")
+                        .caughtByUnitTest("io.murmuration.core.bootstrap.PlacedBootstrapTest#"
                                 + "aHaltedGroupPreventsABootstrapButGetsNoRequests"),
                 Mutant.of("rolled-back shard never adopted", FENCING, "the map keeps the members of a lost history")
                         .patch(
@@ -70,7 +70,7 @@ final class ShardMutants {
                 Mutant.of("halted replica taken for a member", "routing", "a client asks only the halted group")
                         .patch(
                                 "actor/driver/PeerDriver.java",
-                                "if (halted != null && rpc instanceof FoundingRpc.Knows) {",
+                                "if (halted != null && rpc instanceof FoundingRpc.GroupExists) {",
                                 "if (node.isEmpty()) {")
                         .withShards("LOST_MAJORITY", "RESTORE_FROM_COPY")
                         .caughtBy("LIVENESS", "PLACEMENT_SETTLES"),
@@ -105,7 +105,7 @@ final class ShardMutants {
                         .caughtBy("SENT_ONCE"),
                 Mutant.of("full sender refused like any other", SENT, "full shards wait for each other for ever")
                         .patch(
-                                "core/apply/EffectBacklog.java",
+                                "core/apply/tables/EffectBacklog.java",
                                 "if (why == null || fill(key, limit) > senderFill) {",
                                 "if (senderFill >= 0) {")
                         .withShards("CUT", "CRASH")

@@ -52,7 +52,7 @@ final class SnapshotMutants {
                         .caughtByUnitTest(TESTS + "deletesOldOnesOnlyOnceTheLogCoversANewerOneThatIsDurable"),
                 Mutant.of("Machine not notified of a failed snapshot", "snapshots", "no further snapshot is taken")
                         .patch(SNAPSHOTS, "takeEnded(index, false);", "")
-                        .caughtByUnitTest(TESTS + "letsTheMachineGoOnWhenItsSnapshotFails"),
+                        .caughtByUnitTest(TESTS + "notifiesTheMachineWhenEncodingOrSavingASnapshotFails"),
                 Mutant.of("durable snapshot overwritten", "snapshots", "a failed save would delete a durable snapshot")
                         .patch(
                                 SNAPSHOTS,
@@ -69,7 +69,7 @@ final class SnapshotMutants {
                                 "if (!id.equals(loading) && (newest == null || !id.equals(newest.id()))) {",
                                 "if (!id.equals(loading) && newest == null) {")
                         .caughtByUnitTest("io.murmuration.core.snapshot.SnapshotSenderTest"
-                                + "#saysThatAnySnapshotButTheNewestIsGone"));
+                                + "#repliesGoneToAPullOfAnySnapshotButTheNewest"));
     }
 
     static List<Mutant> pulling() {
@@ -100,7 +100,7 @@ final class SnapshotMutants {
                                 "io.murmuration.core.snapshot.SnapshotsWalkTest#endsWithTheRightBytesAndNeverMixes"),
                 Mutant.of("checksum ignored", "snapshots", "a corrupt snapshot is installed")
                         .patch(RECEIVER, "} else if (current.intact()) {", "} else if (current.complete()) {")
-                        .caughtByUnitTest(TESTS + "throwsAwayWhatHasAWrongChecksum"),
+                        .caughtByUnitTest(TESTS + "discardsADownloadWithAWrongChecksum"),
                 Mutant.of(
                                 "download restarts from offset 0",
                                 "snapshot transfer",
@@ -116,7 +116,7 @@ final class SnapshotMutants {
                                 RECEIVER,
                                 "} else if (Deadline.due(current.askAgainAt(), now)) {",
                                 "} else if (Deadline.due(current.askAgainAt(), now) && current.received() < 0) {")
-                        .caughtByUnitTest(TESTS + "asksAgainAtItsOffsetWhenNothingComesAndWaitsLongerEachTime"),
+                        .caughtByUnitTest(TESTS + "retriesAPullAtItsOffsetWithExponentialBackoff"),
                 Mutant.of(
                                 "newer offer interrupts a download",
                                 "snapshot transfer",
@@ -134,13 +134,13 @@ final class SnapshotMutants {
                                 RECEIVER,
                                 "if (current == null || current.phase() != SnapshotDownload.Phase.BYTES",
                                 "if (current == null || current.received() >= 0")
-                        .caughtByUnitTest(TESTS + "startsAnewAtZeroWhenTheHolderNoLongerHasIt"),
+                        .caughtByUnitTest(TESTS + "restartsAtOffsetZeroWhenTheSenderNoLongerHasTheSnapshot"),
                 Mutant.of(
                                 "decoded snapshot not checked against the offer",
                                 "snapshots",
                                 "a snapshot with a different last entry is accepted")
                         .patch(RECEIVER, "if (!last.equals(held.last())) {", "if (last.index() < 0) {")
-                        .caughtByUnitTest(TESTS + "refusesWhatDecodesToAnotherEntryThanOffered"),
+                        .caughtByUnitTest(TESTS + "refusesASnapshotWhoseLastEntryDiffersFromTheOffer"),
                 Mutant.of(
                                 "replacement state too old",
                                 "recovery",
@@ -158,6 +158,6 @@ final class SnapshotMutants {
                                 SNAPSHOTS,
                                 "tookForOthersAt = now; out.emit(new Effect.TakeNow());",
                                 "tookForOthersAt =" + " now;")
-                        .caughtByUnitTest(TESTS + "letsItsMachineTakeOneForWhoHasLostItsState"));
+                        .caughtByUnitTest(TESTS + "takesASnapshotOnRequestOfAMemberThatLostItsState"));
     }
 }

@@ -13,7 +13,7 @@ final class StallMutants {
         return List.of(
                 Mutant.of("stalled disk not detected", "stalls", "a leader that cannot write stays leader")
                         .patch(DETECTOR, "return disk.longerThan(STALL_TIMEOUTS * timeout, now);", "return false;")
-                        .inWorldsWith("STALLED_DISK")
+                        .withFaults("STALLED_DISK")
                         .caughtBy("PROMPT_RESIGNATION"),
                 Mutant.of("stalled metadata write ignored", "stalls", "an idle leader that cannot write stays leader")
                         .patch("core/log/LogState.java", "writing = !durability.isIdle() || ", "writing = ")
@@ -24,19 +24,19 @@ final class StallMutants {
                                 DETECTOR,
                                 "return hangs(machine, now) || fold.longerThan(STALL_TIMEOUTS * timeout, now);",
                                 "return false;")
-                        .inWorldsWith("HUNG_FOLD")
+                        .withFaults("HUNG_FOLD")
                         .caughtBy("PROMPT_RESIGNATION"),
                 Mutant.of("hung Log not detected", "stalls", "a leader that cannot accept commands stays leader")
                         .patch(DETECTOR, "return hangs(log, now);", "return false;")
-                        .inWorldsWith("HUNG_LOG")
+                        .withFaults("HUNG_LOG")
                         .caughtBy("PROMPT_RESIGNATION"),
                 Mutant.of("blocked replication not detected", "stalls", "a leader that cannot replicate stays leader")
                         .patch(DETECTOR, "return majority.longerThan(GREY_TIMEOUTS * timeout, now);", "return false;")
-                        .inWorldsWith("GREY_PATH")
+                        .withFaults("GREY_PATH")
                         .caughtBy("PROMPT_RESIGNATION"),
                 Mutant.of("progress ignored by stall detection", "stalls", "a slow disk makes a leader resign")
                         .patch(DETECTOR, "if (!waits || reached != index) {", "if (!waits) {")
-                        .inWorldsWith("STEADY_DISK")
+                        .withFaults("STEADY_DISK")
                         .caughtBy("STEADY_LEADER"));
     }
 
@@ -47,21 +47,21 @@ final class StallMutants {
                                 "core/election/PriorityTransfer.java",
                                 "return long2T ? Optional.ofNullable(preferred) : Optional.empty();",
                                 "return Optional.empty();")
-                        .inWorldsWith("PRIORITIES")
+                        .withFaults("PRIORITIES")
                         .caughtBy("LIVENESS"),
                 Mutant.of(
                                 "shutdown without a leadership transfer",
                                 "thesis 3.10",
                                 "the group has no leader for an election timeout")
                         .patch(TRANSFER, "leave(voters.apply(now), now);", "state.emit(new Effect.Relieved());")
-                        .inWorldsWith("RETIREMENT")
+                        .withFaults("RETIREMENT")
                         .caughtBy("GENTLE_RETIREMENT"));
     }
 
     static List<Mutant> leases() {
         return List.of(Mutant.of("lease never expires", "thesis 6.4.1", "an isolated leader serves reads")
                 .patch("core/election/Lease.java", "return held && now - until < 0;", "return held;")
-                .inWorldsWith("LEASE_READS", "CUT", "PAUSE")
+                .withFaults("LEASE_READS", "CUT", "PAUSE")
                 .caughtBy("REAL_TIME"));
     }
 }

@@ -21,7 +21,7 @@ final class UpgradeMutants {
                                 ACTIVATION,
                                 "Support common = lowest(confirmed, Support.NONE);",
                                 "Support common = lowest(announced, Support.NONE);")
-                        .inWorldsWith(UPGRADES)
+                        .withFaults(UPGRADES)
                         .caughtBy("FEATURE_LEVEL"),
                 Mutant.of("activates without learners", "feature levels", "a learner on an older build is locked out")
                         .patch(
@@ -55,7 +55,7 @@ final class UpgradeMutants {
                                 "feature levels",
                                 "an older build receives a command that it cannot read")
                         .patch("core/log/Leader.java", "if (!isActive(command) || ", "if (")
-                        .inWorldsWith(UPGRADES)
+                        .withFaults(UPGRADES)
                         .caughtBy("FEATURE_LEVEL"),
                 Mutant.of(
                                 "membership change resets the level",
@@ -66,7 +66,7 @@ final class UpgradeMutants {
                                 "new Members(voting, leaving, learning, orders, featureLevel, deleted, predecessors,"
                                         + " machineVersion)",
                                 "new Members(voting, leaving, learning, orders)")
-                        .inWorldsWith(UPGRADES)
+                        .withFaults(UPGRADES)
                         .caughtBy("FEATURE_LEVEL"));
     }
 
@@ -74,11 +74,11 @@ final class UpgradeMutants {
         return List.of(
                 Mutant.of("folds while paused", "mutable states", "a snapshot includes commands after its index")
                         .patch(MACHINE, "        if (mustWait()) {", "        if (mustWait() && backlog.isEmpty()) {")
-                        .inWorldsWith("MUTABLE_STATE", "SLOW_MAILBOX")
+                        .withFaults("MUTABLE_STATE", "SLOW_MAILBOX")
                         .caughtBy("STILL_STATE"),
                 Mutant.of("never resumes", "mutable states", "a replica stops applying after a snapshot")
                         .patch(MACHINE, "if (index != pausedAt) {", "if (index != pausedAt || isPaused()) {")
-                        .inWorldsWith("MUTABLE_STATE", "SLOW_MAILBOX")
+                        .withFaults("MUTABLE_STATE", "SLOW_MAILBOX")
                         .caughtBy("LIVENESS"));
     }
 }

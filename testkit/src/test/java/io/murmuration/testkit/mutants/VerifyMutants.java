@@ -17,22 +17,22 @@ final class VerifyMutants {
                                 CAPTURES,
                                 "if (applied == capture.wanted.index()) {",
                                 "if (applied >= capture.wanted.index()) {")
-                        .inWorldsWith("VERIFY", "DELAY")
+                        .withFaults("VERIFY", "DELAY")
                         .caughtBy("SAME_HASH"),
                 Mutant.of("hash of an earlier attempt accepted", "verify", "hashes of different indices are compared")
                         .patch(
                                 COLLECTOR,
                                 "report.attempt() != attempt",
                                 "(report.attempt() != attempt && report.stage() != Stage.HASHED)")
-                        .inWorldsWith("VERIFY", "DELAY", "DOUBLE")
+                        .withFaults("VERIFY", "DELAY", "DOUBLE")
                         .caughtBy("SAME_HASH"),
                 Mutant.of("passed index never replaced", "verify", "a comparison under load does not complete")
                         .patch(COLLECTOR, "aim(Math.min(2 * (report.applied() - base), 8 * margin + 64));", "")
-                        .inWorldsWith("VERIFY")
+                        .withFaults("VERIFY")
                         .caughtBy("LIVENESS"),
                 Mutant.of("mutable state never paused for", "verify", "a mutable state is never compared")
                         .patch(COLLECTOR, "node.pauses = true;", "")
-                        .inWorldsWith("VERIFY", "MUTABLE_STATE")
+                        .withFaults("VERIFY", "MUTABLE_STATE")
                         .caughtBy("LIVENESS"),
                 Mutant.of("folding continues while hashing", "verify", "a mutable state changes while it is hashed")
                         .patch(

@@ -81,8 +81,8 @@ final class SeedSearchTest {
 
         assertThat(total.groups()).isEqualTo(4 * seeds);
         // Not vacuous: groups become quiescent, and lose nodes that they rely on in that state.
-        assertThat(total.dozes()).isGreaterThan(5 * seeds);
-        assertThat(total.silences()).isGreaterThan(seeds / 5);
+        assertThat(total.quiescences()).isGreaterThan(5 * seeds);
+        assertThat(total.peerTimeouts()).isGreaterThan(seeds / 5);
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the command line, and that a seed gives the same trace in every process and on every installed JDK. */
 final class SimulateTest {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     @TempDir
     Path folder;
@@ -61,7 +61,7 @@ final class SimulateTest {
                 .redirectOutput(file.toFile())
                 .start();
         try {
-            assertThat(child.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(child.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
             assertThat(child.exitValue()).as("%s", file).isZero();
         } finally {
             child.destroyForcibly();
@@ -97,7 +97,7 @@ final class SimulateTest {
     }
 
     @Test
-    void runsManySeedsAndSaysHowFast() {
+    void runsManySeedsAndReportsTheSpeed() {
         String said = simulate(0, "--seeds", "1..20", "--seconds", "2", "--threads", "2");
 
         assertThat(said)
@@ -140,7 +140,7 @@ final class SimulateTest {
     }
 
     @Test
-    void refusesWhatMakesNoSense() {
+    void refusesInvalidOptions() {
         assertThat(simulate(2, "--seeds", "many")).contains("--seeds takes two numbers as in 1..2000, not many.");
         assertThat(simulate(2, "--seeds", "10..1")).contains("takes the lower number first");
         assertThat(simulate(2, "--threads", "0")).contains("--threads takes at least 1, not 0.");

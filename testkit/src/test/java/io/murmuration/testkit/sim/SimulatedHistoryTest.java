@@ -135,7 +135,7 @@ final class SimulatedHistoryTest {
     }
 
     @Test
-    void isFoundOutIfOneReadIsOld() {
+    void bothCheckersRejectAHistoryWithOneWrongRead() {
         Recorded recorded = new Recorded();
         SimulatedCluster.of(Registers.machine())
                 .withoutEncoding()

@@ -49,7 +49,7 @@ final class FenceSpecificationIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("bounds")
-    void losesNothingBehindTheFence(String bounds, Model model, long states) {
+    void invariantsHoldWithTheFence(String bounds, Model model, long states) {
         Tlc.Outcome outcome = model.check(folder);
 
         assertThat(outcome.held()).as(outcome.output()).isTrue();
@@ -78,7 +78,7 @@ final class FenceSpecificationIT {
 
     @ParameterizedTest(name = "{1}")
     @MethodSource("rules")
-    void missesEachRuleThatIsLeftOut(Model model, String rule, String invariant) {
+    void omittingAnyRuleViolatesAnInvariant(Model model, String rule, String invariant) {
         Tlc.Outcome outcome = model.leavingOut(rule).check(folder);
 
         assertThat(outcome.violated()).as(outcome.output()).isEqualTo(invariant);
@@ -96,7 +96,7 @@ final class FenceSpecificationIT {
     /** A model in which nothing happens proves nothing. */
     @ParameterizedTest(name = "{1}")
     @MethodSource("reached")
-    void reachesWhatTheFenceIsFor(Model model, String never) {
+    void modelReachesTheStatesThatTheFenceGuardsAgainst(Model model, String never) {
         Tlc.Outcome outcome = model.expecting(never).check(folder);
 
         assertThat(outcome.violated()).as(outcome.output()).isEqualTo(never);

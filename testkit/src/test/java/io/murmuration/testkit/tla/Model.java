@@ -20,7 +20,7 @@ record Model(String configuration) {
     private static final String MODULE = "Fence.tla";
 
     /** The timeout of one run, with allowance for a busy machine. */
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
 
     /** The configuration in this file. */
     static Model of(String file) {
@@ -52,7 +52,7 @@ record Model(String configuration) {
         try {
             Files.copy(SOURCES.resolve(MODULE), folder.resolve(MODULE));
             Files.writeString(folder.resolve("Model.cfg"), configuration);
-            return Tlc.check(folder, MODULE, "Model.cfg", PATIENCE);
+            return Tlc.check(folder, MODULE, "Model.cfg", TIMEOUT);
         } catch (IOException e) {
             throw new UncheckedIOException("The model cannot be written to " + folder + ".", e);
         }

@@ -17,7 +17,7 @@ public final class ConfigurationTracker {
     /** By node: the current configuration, including changes within this step. */
     private final Members[] inForce;
 
-    private Members founders = Members.NONE;
+    private Members initialMembers = Members.NONE;
 
     ConfigurationTracker(SimGroup group) {
         before = new Members[group.names().size()];
@@ -27,12 +27,12 @@ public final class ConfigurationTracker {
     }
 
     void founded(Members members) {
-        founders = members;
+        initialMembers = members;
     }
 
     /** The initial members, or none before bootstrap. */
-    Members founders() {
-        return founders;
+    Members initialMembers() {
+        return initialMembers;
     }
 
     void changed(SimNode node, Members members) {
@@ -58,7 +58,7 @@ public final class ConfigurationTracker {
     /** The initial configuration and those that any node is using. */
     public Set<Members> known() {
         Set<Members> known = new LinkedHashSet<>();
-        known.add(founders);
+        known.add(initialMembers);
         known.addAll(Arrays.asList(before));
         known.addAll(Arrays.asList(inForce));
         known.remove(Members.NONE);

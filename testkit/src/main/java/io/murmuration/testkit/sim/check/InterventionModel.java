@@ -24,17 +24,18 @@ final class InterventionModel {
 
     /** Takes every logged command, and returns whether it is neither a duplicate nor given up by its caller. */
     boolean admits(Payload.Proposed proposed) {
-        return lowest.merge(proposed.session(), proposed.lowest(), Math::max) <= proposed.serial()
+        return lowest.merge(proposed.session(), proposed.lowest(), Math::max) <= proposed.sequence()
                 && Intervention.of(proposed.command()) != null
-                && applied.add(List.of(proposed.session(), proposed.serial()));
+                && applied.add(List.of(proposed.session(), proposed.sequence()));
     }
 
     /** Returns the effect that the operator has discarded, or null. */
-    static @Nullable Effect apply(Intervention order, ManagedModel model) {
+    static @Nullable Effect apply(Intervention intervention, ManagedModel model) {
         for (Timer timer : model.timers()) {
-            boolean named = ManagedState.Timer.idOf(timer.key()).equals(order.target());
-            boolean retried = order.kind() == Kind.RETRY_TIMERS || (order.kind() == Kind.RETRY_TIMER && named);
-            if (order.kind() == Kind.DISCARD_TIMER && named) {
+            boolean named = ManagedState.Timer.idOf(timer.key()).equals(intervention.target());
+            boolean retried =
+                    intervention.kind() == Kind.RETRY_TIMERS || (intervention.kind() == Kind.RETRY_TIMER && named);
+            if (intervention.kind() == Kind.DISCARD_TIMER && named) {
                 model.cancel(timer.key());
             } else if (retried && ManagedModel.OPERATOR.equals(timer.waitsFor())) {
                 model.hold(timer, null);
@@ -42,8 +43,8 @@ final class InterventionModel {
         }
         Effect discarded = model.queues().stream()
                 .flatMap(Collection::stream)
-                .filter(effect -> order.kind() == Kind.DISCARD_EFFECT
-                        && effect.id().toString().equals(order.target()))
+                .filter(effect -> intervention.kind() == Kind.DISCARD_EFFECT
+                        && effect.id().toString().equals(intervention.target()))
                 .findFirst()
                 .orElse(null);
         if (discarded != null) {

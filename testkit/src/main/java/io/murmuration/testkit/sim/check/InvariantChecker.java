@@ -213,7 +213,7 @@ public final class InvariantChecker implements SimObserver {
 
     @Override
     public void ended(SimCall call) {
-        if (call.order != null) {
+        if (call.adminRequest != null) {
             adminRequests.accept(call);
             return;
         }
@@ -239,8 +239,8 @@ public final class InvariantChecker implements SimObserver {
     }
 
     @Override
-    public void dozes(SimNode node, List<String> nodes) {
-        quiescence.dozes(node, nodes);
+    public void quiesced(SimNode node, List<String> nodes) {
+        quiescence.quiesced(node, nodes);
     }
 
     @Override

@@ -73,8 +73,8 @@ final class LogChecker {
 
     /** Whether every initial member has durably recorded the bootstrap. */
     boolean founded() {
-        for (String founder : group.founders()) {
-            if (!founded[group.names().indexOf(founder)]) {
+        for (String initialMember : group.initialMembers()) {
+            if (!founded[group.names().indexOf(initialMember)]) {
                 return false;
             }
         }
@@ -93,10 +93,10 @@ final class LogChecker {
             appends(node, appended);
         } else if (record instanceof StoreRecord.PrefixDropped dropped) {
             requireSnapshot(node, dropped.base().last());
-            requireFounders(node, dropped.base());
+            requireInitialMembers(node, dropped.base());
         } else if (record instanceof StoreRecord.SnapshotInstalled installed) {
             requireSnapshot(node, installed.base().last());
-            requireFounders(node, installed.base());
+            requireInitialMembers(node, installed.base());
             positions[node.number()].leadsTo = 0;
         }
     }
@@ -114,7 +114,7 @@ final class LogChecker {
     }
 
     /** Compaction must preserve the initial members. */
-    private void requireFounders(SimNode node, StoreRecord.Base base) {
+    private void requireInitialMembers(SimNode node, StoreRecord.Base base) {
         if (first != null && !base.founded().equals(first.members())) {
             throw Invariant.FOUNDED_ONCE.violatedBy(
                     node.name() + " wrote a log base at " + base.last() + " with the initial members " + base.founded()

@@ -181,12 +181,12 @@ final class ManagedLog {
         boolean keyReused = false;
         failedResumesAllowed += payload instanceof Payload.Tick ? 0 : 2;
         if (payload instanceof Payload.Proposed proposed) {
-            Intervention order = Intervention.of(proposed.command());
+            Intervention intervention = Intervention.of(proposed.command());
             boolean admitted = interventions.admits(proposed);
-            if (order == null) {
+            if (intervention == null) {
                 keyReused = propose(entry, proposed.command(), aborted, fold);
             } else if (admitted) {
-                ManagedModel.Effect discarded = InterventionModel.apply(order, model);
+                ManagedModel.Effect discarded = InterventionModel.apply(intervention, model);
                 if (discarded != null) {
                     completed.put(discarded.id(), entry.id());
                 }

@@ -25,7 +25,7 @@ public final class QuiescenceChecker {
 
     private final boolean enforced;
     private final @Nullable Quiescent[] quiescent;
-    private long dozes;
+    private long quiescences;
     private long silences;
 
     private static final class Quiescent {
@@ -53,9 +53,9 @@ public final class QuiescenceChecker {
     }
 
     /** A node's Election becomes quiescent and relies on these nodes. An empty list means that it is awake. */
-    void dozes(SimNode node, List<String> nodes) {
+    void quiesced(SimNode node, List<String> nodes) {
         if (!nodes.isEmpty() && quiescent[node.number()] == null) {
-            dozes++;
+            quiescences++;
         }
         quiescent[node.number()] = nodes.isEmpty() ? null : new Quiescent(nodes);
     }
@@ -91,8 +91,8 @@ public final class QuiescenceChecker {
     }
 
     /** How many times an Election became quiescent. */
-    public long dozes() {
-        return dozes;
+    public long quiescences() {
+        return quiescences;
     }
 
     /** How many times a quiescent Election was notified of a silent node. */

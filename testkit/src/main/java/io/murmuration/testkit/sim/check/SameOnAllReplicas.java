@@ -27,7 +27,8 @@ public final class SameOnAllReplicas {
                         each.lowest(),
                         each.usedMillis(),
                         each.outcomes().stream()
-                                .map(outcome -> new Outcome(outcome.serial(), outcome.index(), kindOf(outcome.reply())))
+                                .map(outcome ->
+                                        new Outcome(outcome.sequence(), outcome.index(), kindOf(outcome.reply())))
                                 .toList()))
                 .toList();
         return new Sessions.Table(open, table.gone());

@@ -29,9 +29,9 @@ final class EffectObserver {
         } else if (effect instanceof Became became) {
             observer.became(node, became.role(), became.term());
         } else if (effect instanceof Doze doze) {
-            observer.dozes(node, doze.nodes());
+            observer.quiesced(node, doze.nodes());
             if (node.leads() && !doze.nodes().isEmpty()) {
-                node.environment().dozes();
+                node.environment().quiesced();
             }
         } else if (effect instanceof io.murmuration.core.log.Effect.Send send) {
             observer.says(node, send.node(), send.message());

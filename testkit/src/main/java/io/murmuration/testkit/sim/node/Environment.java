@@ -124,7 +124,7 @@ public interface Environment {
     }
 
     /** A leader has made its group quiescent. */
-    default void dozes() {}
+    default void quiesced() {}
 
     SimObserver observer();
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param at the time, in nanoseconds since the start of the run
  * @param order orders events with the same time
  * @param node the node, or null for a global event
- * @param life the receiver's instance, or {@link #ANY_LIFE}
+ * @param instance the receiver's instance, or {@link #ANY_INSTANCE}
  * @param from the sender's name, or null if there is none
  * @param to the receiver, or null for an event that is not addressed to an actor
  * @param message the message, or a {@link Deed}
@@ -17,13 +17,13 @@ public record Event(
         long at,
         long order,
         @Nullable SimNode node,
-        long life,
+        long instance,
         @Nullable String from,
         @Nullable ActorKind to,
         Object message)
         implements Comparable<Event> {
     /** Addresses whichever instance of the receiver is running at delivery. */
-    public static final long ANY_LIFE = -1;
+    public static final long ANY_INSTANCE = -1;
 
     /**
      * An action of the environment.
@@ -47,7 +47,7 @@ public record Event(
     }
 
     public Event postponed(long until) {
-        return new Event(until, order, node, life, from, to, message);
+        return new Event(until, order, node, instance, from, to, message);
     }
 
     /** Holds the event in the mailbox of one instance of the receiver, so that it is lost if that instance stops. */

@@ -46,7 +46,7 @@ public final class EventFormatter {
     private static String contents(Payload payload) {
         if (payload instanceof Payload.Proposed proposed) {
             KeyedCommand keyed = KeyedCommand.of(proposed.command());
-            return " serial " + proposed.session() + ":" + proposed.serial()
+            return " serial " + proposed.session() + ":" + proposed.sequence()
                     + (keyed == null ? "" : " key " + keyed.key());
         } else if (payload instanceof Payload.Held || payload instanceof Payload.Resume) {
             return " " + payload;

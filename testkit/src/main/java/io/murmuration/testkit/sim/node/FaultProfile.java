@@ -178,7 +178,7 @@ public final class FaultProfile {
     }
 
     /** The number of initial members. In runs with membership changes, the other nodes wait to be added. */
-    public int founders(int all, SimRandom random) {
+    public int initialMembers(int all, SimRandom random) {
         return has(Fault.CHANGE_MEMBERS) ? 1 + random.nextInt(all) : all;
     }
 

@@ -18,7 +18,7 @@ public sealed interface Message {
     record Start() implements Message {}
 
     /** This instance of the replica has finished looking for its newest snapshot. */
-    record SnapshotFound(long life) implements Message {}
+    record SnapshotFound(long instance) implements Message {}
 
     /** The replica is running. */
     record ReplicaUp(UUID group) implements Message {}
@@ -84,7 +84,7 @@ public sealed interface Message {
     record Rely(String group, List<String> nodes) implements Message {}
 
     /** This instance of a group's election has started. */
-    record Registered(String group, long life) implements Message {}
+    record Registered(String group, long instance) implements Message {}
 
     /** A group's election has stopped. */
     record Unregistered(String group) implements Message {}

@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 /**
  * How an application has started a group on a node.
  *
- * @param founders the initial members, or only this node's name if it never bootstraps
+ * @param initialMembers the initial members, or only this node's name if it never bootstraps
  * @param contacts supplies the nodes that are expected to be members
  */
-record Placing(Kind kind, Group<?> group, List<String> founders, Supplier<Collection<String>> contacts) {
+record Placing(Kind kind, Group<?> group, List<String> initialMembers, Supplier<Collection<String>> contacts) {
     /** The method of {@code Murmuration} that was called. */
     enum Kind {
         START,

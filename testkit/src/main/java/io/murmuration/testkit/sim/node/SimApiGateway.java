@@ -16,9 +16,9 @@ import io.murmuration.actor.gateway.ResultTranslator;
 import io.murmuration.actor.gateway.UsageReporter;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Request;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
 import io.murmuration.machine.Query;
@@ -73,7 +73,7 @@ final class SimApiGateway extends SimGateway {
     }
 
     SimApiGateway(SimNode node, Placing placing, SimRandom random) {
-        super(node, placing.founders(), random);
+        super(node, placing.initialMembers(), random);
         this.placing = placing;
         this.replies = new ResultTranslator(node.group().name(), codec);
         this.usage = placing.kind() == Placing.Kind.CLIENT
@@ -125,7 +125,7 @@ final class SimApiGateway extends SimGateway {
                 ? new StatusReplies.Down(
                         replicaUp || stopped != null ? "stopped" : role,
                         why,
-                        role.equals("waiting") || placeholder ? voters : placing.founders())
+                        role.equals("waiting") || placeholder ? voters : placing.initialMembers())
                 : null;
         StatusReplies status = new StatusReplies(
                 node.group().name(),
@@ -208,8 +208,8 @@ final class SimApiGateway extends SimGateway {
         }
         if (submitted.what() instanceof Encoded command) {
             driver.perform(core.ask(request, command, nanos()));
-        } else if (submitted.what() instanceof Order order) {
-            driver.perform(core.order(request, order, nanos()));
+        } else if (submitted.what() instanceof AdminRequest adminRequest) {
+            driver.perform(core.order(request, adminRequest, nanos()));
         } else if (submitted.what() instanceof Read read) {
             if (read.query() != null && (usage != null || core.forwardsQueries())) {
                 driver.perform(core.query(request, codec.encode(read.query()), nanos()));
@@ -242,9 +242,9 @@ final class SimApiGateway extends SimGateway {
         Consumer<ClientRpc> reply = message -> send(
                 Endpoint.GATEWAY,
                 wire.from().node(),
-                new Wire(wire.group(), new Peer(node.name(), query.life()), message));
-        Consumer<String> refuse = reason ->
-                reply.accept(new ClientRpc.QueryRefused(query.life(), query.id(), ClientRpc.Refusal.CLOSED, reason));
+                new Wire(wire.group(), new Peer(node.name(), query.gatewayId()), message));
+        Consumer<String> refuse = reason -> reply.accept(
+                new ClientRpc.QueryRefused(query.gatewayId(), query.id(), ClientRpc.Refusal.CLOSED, reason));
         UUID id = driver.groupId();
         if (id != null && !id.equals(wire.group())) {
             return;
@@ -256,11 +256,11 @@ final class SimApiGateway extends SimGateway {
         Read asked = reading((Query<?>) codec.decode(query.query()));
         Read read =
                 new Read(state -> new Indexed<>(state.index(), asked.answer().apply(state)), false, null);
-        var unused = this.<Indexed<?>>submit(read, Duration.ofMillis(Math.max(1, query.patienceMillis())), true)
+        var unused = this.<Indexed<?>>submit(read, Duration.ofMillis(Math.max(1, query.timeoutMillis())), true)
                 .whenComplete((answer, failure) -> {
                     if (failure == null) {
                         ClientRpc.Reply value = new ClientRpc.Reply.Replied(codec.encode(answer.value()));
-                        reply.accept(new ClientRpc.Answer(query.life(), query.id(), answer.index(), value));
+                        reply.accept(new ClientRpc.Answer(query.gatewayId(), query.id(), answer.index(), value));
                     } else {
                         refuse.accept(String.valueOf(failure.getMessage()));
                     }

@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
-import io.murmuration.core.model.Order;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.machine.Command;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public final class SimCall {
     public final @Nullable Command<?> command;
 
     /** The admin request, or null for a command or read. */
-    public final @Nullable Order order;
+    public final @Nullable AdminRequest adminRequest;
 
     public final boolean local;
     public final long calledAt;
@@ -62,8 +62,8 @@ public final class SimCall {
     }
 
     /** Creates an admin request. */
-    public SimCall(long number, String node, Order order, long calledAt, long timeoutNanos) {
-        this(number, (int) number, node, null, order, false, calledAt, timeoutNanos, 0);
+    public SimCall(long number, String node, AdminRequest adminRequest, long calledAt, long timeoutNanos) {
+        this(number, (int) number, node, null, adminRequest, false, calledAt, timeoutNanos, 0);
     }
 
     private SimCall(
@@ -71,12 +71,12 @@ public final class SimCall {
             int caller,
             String node,
             @Nullable Command<?> command,
-            @Nullable Order order,
+            @Nullable AdminRequest adminRequest,
             boolean local,
             long calledAt,
             long timeoutNanos,
             long floor) {
-        this.order = order;
+        this.adminRequest = adminRequest;
         this.number = number;
         this.caller = caller;
         this.node = node;
@@ -89,8 +89,8 @@ public final class SimCall {
 
     @Override
     public String toString() {
-        if (order != null) {
-            return "admin request " + number + " " + order;
+        if (adminRequest != null) {
+            return "admin request " + number + " " + adminRequest;
         }
         String what = command != null ? command.toString() : local ? "local read" : "read";
         return "call " + number + " " + what + (key == null ? "" : " with the key " + key);

@@ -3,11 +3,11 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.core.model.Blocks;
-import io.murmuration.core.model.JournalPrefix;
-import io.murmuration.core.model.LastBallot;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.storage.JournalPrefix;
+import io.murmuration.core.model.storage.LastBallot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,21 +42,21 @@ public final class SimDisk {
      *
      * @param owner the actor that sent it
      * @param sequence the owner's sequence number for the write
-     * @param life the owner's instance
+     * @param instance the owner's instance
      * @param end the record count after this write
      */
-    record Waiting(StoreMessage.Owner owner, long sequence, long life, int end) {}
+    record Waiting(StoreMessage.Owner owner, long sequence, long instance, int end) {}
 
     /** Once {@code durable} records are synced, the first {@code upTo} may be deleted. */
     private record Obsolete(int durable, int upTo) {}
 
-    void write(StoreMessage.Write write, long life) {
+    void write(StoreMessage.Write write, long instance) {
         LastBallot lastBallot = ballot;
         if (lastBallot == null) {
             throw new AssertionError("The Store received a write before it recovered its journal.");
         }
         write.records().forEach(next -> add(lastBallot.next(next)));
-        waiting.add(new Waiting(write.owner(), write.sequence(), life, count()));
+        waiting.add(new Waiting(write.owner(), write.sequence(), instance, count()));
     }
 
     /**

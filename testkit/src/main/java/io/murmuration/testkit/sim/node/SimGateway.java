@@ -102,8 +102,8 @@ class SimGateway extends SimActor implements ClientDriver.Host {
         SimCall call = asked.call();
         Request request = new Request(++lastNumber, asked.nanos(), asked.nanos() + call.timeoutNanos);
         calls.put(request.number(), call);
-        if (call.order != null) {
-            return core.order(request, call.order, now);
+        if (call.adminRequest != null) {
+            return core.order(request, call.adminRequest, now);
         } else if (call.command != null) {
             return core.ask(request, codec.asked(call, call.command, node), now);
         }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the group's name, unique on each node
  * @param names the names of the nodes
- * @param founders the initial members, the first of which generates the group id
+ * @param initialMembers the initial members, the first of which generates the group id
  * @param releases the releases of the user's state machine, oldest first
  * @param codec encodes commands and replies
  * @param electionTimeout T
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record SimGroup(
         String name,
         List<String> names,
-        List<String> founders,
+        List<String> initialMembers,
         List<StateMachine<?>> releases,
         SimCodec codec,
         Duration electionTimeout,
@@ -62,7 +62,7 @@ public record SimGroup(
     }
 
     public SimGroup named(String other) {
-        return new SimGroup(other, names, founders, releases, codec, electionTimeout, laws);
+        return new SimGroup(other, names, initialMembers, releases, codec, electionTimeout, laws);
     }
 
     /**

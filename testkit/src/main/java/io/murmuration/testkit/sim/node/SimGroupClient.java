@@ -4,7 +4,7 @@ import io.murmuration.MembersView;
 import io.murmuration.Membership;
 import io.murmuration.RemoteClient;
 import io.murmuration.actor.gateway.GatewayMembership;
-import io.murmuration.core.model.Order;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.time.Duration;
@@ -63,7 +63,7 @@ class SimGroupClient implements RemoteClient {
 
     @Override
     public CompletionStage<MembersView> transferLeadership(String target, Duration timeout) {
-        return gateway.submit(new Order.HandOver(target), timeout);
+        return gateway.submit(new AdminRequest.TransferLeadership(target), timeout);
     }
 
     @Override

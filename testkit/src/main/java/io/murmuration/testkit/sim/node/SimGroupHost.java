@@ -50,7 +50,7 @@ public final class SimGroupHost implements GroupHost {
     @Override
     public Replica<?> start(Group<?> group, Supplier<Collection<String>> contacts) {
         return replica(new Placing(
-                Placing.Kind.START, group, node(group.name()).startup().founders(), contacts));
+                Placing.Kind.START, group, node(group.name()).startup().initialMembers(), contacts));
     }
 
     @Override

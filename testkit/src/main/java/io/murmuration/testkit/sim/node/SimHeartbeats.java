@@ -3,8 +3,8 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.HeartbeatsDriver;
-import io.murmuration.core.model.Deadline;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Deadline;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -46,7 +46,7 @@ final class SimHeartbeats implements HeartbeatsDriver.Host {
         } else if (message instanceof Message.Rely m) {
             driver.rely(m.group(), m.nodes());
         } else if (message instanceof Message.Registered m) {
-            elections.put(m.group(), m.life());
+            elections.put(m.group(), m.instance());
             driver.register(m.group());
         } else {
             driver.unregister(((Message.Unregistered) message).group());
@@ -66,9 +66,9 @@ final class SimHeartbeats implements HeartbeatsDriver.Host {
 
     @Override
     public void toElection(String group, ElectionMessage message) {
-        long instance = elections.getOrDefault(group, Event.ANY_LIFE);
+        long instance = elections.getOrDefault(group, Event.ANY_INSTANCE);
         for (SimNode node : host.nodes()) {
-            if (node.group().name().equals(group) && node.lifeOf(ActorKind.ELECTION) == instance) {
+            if (node.group().name().equals(group) && node.instanceOf(ActorKind.ELECTION) == instance) {
                 node.post(ActorKind.HEARTBEATS, ActorKind.ELECTION, message);
             }
         }

@@ -98,7 +98,7 @@ public final class SimHost {
     private long otherInstances(SimNode node) {
         long instances = 0;
         for (SimNode other : nodes) {
-            instances += other == node ? 0 : other.lifeOf(ActorKind.STORE) + other.lifeOf(ActorKind.GATEWAY);
+            instances += other == node ? 0 : other.instanceOf(ActorKind.STORE) + other.instanceOf(ActorKind.GATEWAY);
         }
         return instances;
     }
@@ -164,7 +164,7 @@ public final class SimHost {
             node.post(
                     ActorKind.ELECTION,
                     ActorKind.HEARTBEATS,
-                    new Message.Registered(group, node.lifeOf(ActorKind.ELECTION)));
+                    new Message.Registered(group, node.instanceOf(ActorKind.ELECTION)));
         }
     }
 

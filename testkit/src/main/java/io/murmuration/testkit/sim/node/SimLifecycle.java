@@ -35,13 +35,13 @@ final class SimLifecycle implements ReplicaLifecycle.Host {
     @Override
     public ReplicaLifecycle.Settings settings() {
         SimNode.Startup startup = node.startup();
-        List<String> founders = placing == null ? startup.founders() : placing.founders();
-        boolean joins = node.environment().suggested() != null && !founders.contains(node.name());
+        List<String> initialMembers = placing == null ? startup.initialMembers() : placing.initialMembers();
+        boolean joins = node.environment().suggested() != null && !initialMembers.contains(node.name());
         boolean configured = !joins && (placing == null || placing.kind() == Placing.Kind.START);
         return new ReplicaLifecycle.Settings(
                 node.name(),
-                joins ? List.of(node.name()) : founders,
-                configured && startup.mayFound(),
+                joins ? List.of(node.name()) : initialMembers,
+                configured && startup.mayBootstrap(),
                 false,
                 new GroupDriver.Settings(
                         node.group().name(),

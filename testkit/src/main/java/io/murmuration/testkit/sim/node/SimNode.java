@@ -13,8 +13,8 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.GroupDriver;
 import io.murmuration.actor.driver.ReplicaLifecycle;
 import io.murmuration.core.apply.Machine;
+import io.murmuration.core.bootstrap.HaltedReplica;
 import io.murmuration.core.election.Election;
-import io.murmuration.core.founding.HaltedReplica;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ForkDetected;
@@ -84,7 +84,7 @@ public final class SimNode {
      *
      * @param keptHistory the token of a halted replica that is to run again, or empty
      */
-    public record Startup(List<String> founders, boolean mayFound, String keptHistory) {}
+    public record Startup(List<String> initialMembers, boolean mayBootstrap, String keptHistory) {}
 
     /** @param place the index of this group on its node */
     public SimNode(SimHost host, int place, Environment environment, SimGroup group, SimRandom random) {
@@ -93,7 +93,7 @@ public final class SimNode {
         this.environment = environment;
         this.group = group;
         this.random = random;
-        this.startup = new Startup(group.founders(), true, "");
+        this.startup = new Startup(group.initialMembers(), true, "");
     }
 
     /** Creates a node on a new host that runs only this group. */
@@ -118,7 +118,7 @@ public final class SimNode {
     private void startWithGateway() {
         gatewayInstance++;
         timers.forget(ActorKind.GATEWAY);
-        gateway = new SimGateway(this, group.founders(), random.split());
+        gateway = new SimGateway(this, group.initialMembers(), random.split());
         startLifecycle();
     }
 
@@ -583,7 +583,7 @@ public final class SimNode {
     }
 
     /** The instance number of an actor. Messages addressed to an earlier instance are dropped. */
-    public long lifeOf(ActorKind actor) {
+    public long instanceOf(ActorKind actor) {
         return switch (actor) {
             case CALLER, HEARTBEATS -> host.process();
             case GROUP, GATEWAY -> gatewayInstance;

@@ -79,7 +79,7 @@ public interface SimObserver {
     default void read(SimNode node, SimCall call, Object state, long applied) {}
 
     /** A node's Election becomes quiescent and relies on these nodes. An empty list means that it is awake. */
-    default void dozes(SimNode node, List<String> nodes) {}
+    default void quiesced(SimNode node, List<String> nodes) {}
 
     /** A node's Election is notified that another node is silent. */
     default void silent(SimNode node) {}

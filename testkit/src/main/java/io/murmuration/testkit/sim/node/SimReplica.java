@@ -3,7 +3,7 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.driver.ReplicaLifecycle;
-import io.murmuration.core.founding.Founding;
+import io.murmuration.core.bootstrap.Bootstrap;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
@@ -23,7 +23,7 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
 
     private final ReplicaLifecycle lifecycle;
     private final SimRandom random;
-    private @Nullable Founding founding;
+    private @Nullable Bootstrap bootstrap;
     private @Nullable ReplicaId replica;
     private @Nullable StartingPoint point;
     private @Nullable Snapshot newest;
@@ -36,10 +36,11 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
     }
 
     @Override
-    public Founding founding(ReplicaLifecycle.Settings settings, boolean mayFound, @Nullable UUID incarnation) {
+    public Bootstrap bootstrap(ReplicaLifecycle.Settings settings, boolean mayBootstrap, @Nullable UUID incarnation) {
         UUID fresh = incarnation == null ? random.uuid() : UNUSED;
-        Founding core = new Founding(settings.node(), settings.founders(), mayFound, incarnation, fresh, random.uuid());
-        founding = core;
+        Bootstrap core = new Bootstrap(
+                settings.node(), settings.initialMembers(), mayBootstrap, incarnation, fresh, random.uuid());
+        bootstrap = core;
         node.identified(core.self());
         return core;
     }
@@ -65,7 +66,7 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
         if (to != ActorKind.GROUP) {
             Objects.requireNonNull(actors).receive(to, message);
         } else if (message instanceof Message.SnapshotFound found) {
-            if (found.life() == node.lifeOf(ActorKind.STORE)) {
+            if (found.instance() == node.instanceOf(ActorKind.STORE)) {
                 startFromDisk();
             }
         } else {
@@ -84,7 +85,7 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
             lifecycle.joined();
         }
         replica = id;
-        node.post(ActorKind.SNAPSHOTS, ActorKind.GROUP, new Message.SnapshotFound(node.lifeOf(ActorKind.STORE)));
+        node.post(ActorKind.SNAPSHOTS, ActorKind.GROUP, new Message.SnapshotFound(node.instanceOf(ActorKind.STORE)));
     }
 
     private void startFromDisk() {
@@ -156,6 +157,6 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
 
     /** Why the replica has not joined its group. */
     String obstacle() {
-        return founding == null ? "none" : founding.obstacle().orElse("none");
+        return bootstrap == null ? "none" : bootstrap.obstacle().orElse("none");
     }
 }

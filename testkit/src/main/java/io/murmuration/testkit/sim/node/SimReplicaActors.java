@@ -101,9 +101,9 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
     }
 
     private void inBackground(Runnable job) {
-        long instance = node.lifeOf(ActorKind.MACHINE);
+        long instance = node.instanceOf(ActorKind.MACHINE);
         node.environment().aside(node, "has hashed or copied its state", () -> {
-            if (node.lifeOf(ActorKind.MACHINE) == instance) {
+            if (node.instanceOf(ActorKind.MACHINE) == instance) {
                 job.run();
             }
         });

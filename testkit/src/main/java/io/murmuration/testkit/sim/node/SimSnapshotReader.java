@@ -6,7 +6,7 @@ import io.murmuration.core.apply.Succession;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Snapshot;
-import io.murmuration.core.model.SuccessorSnapshot;
+import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.machine.StateMachine;
 import java.util.Objects;
 import java.util.UUID;

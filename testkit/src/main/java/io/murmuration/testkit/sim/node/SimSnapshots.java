@@ -49,10 +49,10 @@ final class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
 
     /** The work completes unless the process dies. Its result is delivered only to this instance of the replica. */
     private void inBackground(String what, Supplier<Message> work) {
-        long instance = node.lifeOf(ActorKind.SNAPSHOTS);
+        long instance = node.instanceOf(ActorKind.SNAPSHOTS);
         node.environment().aside(node, what, () -> {
             Message done = work.get();
-            if (node.lifeOf(ActorKind.SNAPSHOTS) == instance && node.hears(ActorKind.SNAPSHOTS)) {
+            if (node.instanceOf(ActorKind.SNAPSHOTS) == instance && node.hears(ActorKind.SNAPSHOTS)) {
                 post(ActorKind.SNAPSHOTS, done);
             }
         });

@@ -22,7 +22,7 @@ final class SimStore {
         } else if (disk.full()) {
             node.stopReplica("The disk is full.");
         } else {
-            disk.write(write, node.lifeOf(ActorKind.STORE));
+            disk.write(write, node.instanceOf(ActorKind.STORE));
             node.host().written(node, write.records().size());
         }
     }
@@ -36,7 +36,7 @@ final class SimStore {
             disk.deleteObsolete();
         }
         for (SimDisk.Waiting write : done) {
-            if (write.life() == node.lifeOf(ActorKind.STORE)) {
+            if (write.instance() == node.instanceOf(ActorKind.STORE)) {
                 acknowledge(write.owner(), write.sequence());
             }
         }

@@ -37,30 +37,30 @@ public final class StalledActors {
     }
 
     /** A disk stall belongs to the process, so it outlasts a replica restart. */
-    private static long lifeOf(SimNode node, ActorKind actor) {
-        return node.lifeOf(actor == ActorKind.STORE ? ActorKind.CALLER : actor);
+    private static long instanceOf(SimNode node, ActorKind actor) {
+        return node.instanceOf(actor == ActorKind.STORE ? ActorKind.CALLER : actor);
     }
 
     public void begin(SimNode node, ActorKind actor, long now, long end) {
         int at = slot(node, actor);
         boolean already = isStalled(node, actor, now);
-        boolean moved = instances[at] != lifeOf(node, actor) || now - until[at] >= briefNanos;
+        boolean moved = instances[at] != instanceOf(node, actor) || now - until[at] >= briefNanos;
         apparent[at] = already || !moved ? apparent[at] : now;
         since[at] = already ? since[at] : now;
         until[at] = already ? Math.max(until[at], end) : end;
-        instances[at] = lifeOf(node, actor);
+        instances[at] = instanceOf(node, actor);
     }
 
     boolean isStalled(SimNode node, ActorKind actor, long now) {
         int at = slot(node, actor);
-        return until[at] > now && node.up() && instances[at] == lifeOf(node, actor);
+        return until[at] > now && node.up() && instances[at] == instanceOf(node, actor);
     }
 
     /** Whether a message for instance {@code instance} of the actor, or for any instance, is held in its mailbox. */
     public boolean holds(SimNode node, ActorKind to, long instance, long now) {
         return to != ActorKind.STORE
                 && isStalled(node, to, now)
-                && (instance == Event.ANY_LIFE || instance == node.lifeOf(to));
+                && (instance == Event.ANY_INSTANCE || instance == node.instanceOf(to));
     }
 
     /** Whether the node's disk, Log or Machine is stalled. */

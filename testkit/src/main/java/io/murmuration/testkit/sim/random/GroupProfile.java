@@ -74,12 +74,12 @@ public final class GroupProfile {
     SimGroup neighbour(int place, SimGroup first, FaultProfile profile) {
         int all = first.names().size();
         boolean fewer = profile.has(Fault.CHANGE_MEMBERS) || random.chance(0.3);
-        int founders = 1 + random.nextInt(all);
+        int initialMembers = 1 + random.nextInt(all);
         Duration timeout = first.electionTimeout().multipliedBy(random.pick(TIMEOUTS));
         return new SimGroup(
                 name(place),
                 first.names(),
-                first.names().subList(0, fewer ? founders : all),
+                first.names().subList(0, fewer ? initialMembers : all),
                 first.releases(),
                 first.codec(),
                 timeout,

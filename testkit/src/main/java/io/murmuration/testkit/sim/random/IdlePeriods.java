@@ -54,7 +54,7 @@ final class IdlePeriods {
     }
 
     /** Called when a leader reports that its group is quiescent. Schedules at most one fault per idle period. */
-    void dozes() {
+    void quiesced() {
         if (idle && !injected) {
             injected = true;
             simulation.later(random.around(2 * timeout), "", () -> {

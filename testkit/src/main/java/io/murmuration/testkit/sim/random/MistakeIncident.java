@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.random;
 
-import io.murmuration.core.model.Order;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.testkit.sim.check.ForkChecker;
 import io.murmuration.testkit.sim.node.SimDisk;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -33,7 +33,7 @@ final class MistakeIncident extends OperatorIncident {
         SimDisk.Copy copy = restored.disk().copy();
         away.forEach(this::stop);
         if (random.nextBoolean()) {
-            order(new Order.HandOver(random.nextBoolean() ? restored.name() : null));
+            order(new AdminRequest.TransferLeadership(random.nextBoolean() ? restored.name() : null));
         }
         work();
         voters.stream().filter(node -> random.chance(OFTEN + 0.2)).forEach(this::stop);
@@ -64,7 +64,7 @@ final class MistakeIncident extends OperatorIncident {
         String token = Objects.requireNonNull(chosen.halted()).token();
         simulation.trace("the history of " + chosen.name() + " is kept");
         stop(chosen);
-        chosen.configure(new SimNode.Startup(chosen.startup().founders(), false, token));
+        chosen.configure(new SimNode.Startup(chosen.startup().initialMembers(), false, token));
         start(chosen);
         await(chosen::leads, "the chosen replica does not lead");
         work();
@@ -74,19 +74,22 @@ final class MistakeIncident extends OperatorIncident {
                 // When nodes are added one by one, the others are still halted while this one replays the log.
                 if (oneByOne) {
                     repeat(
-                            new Order.AddMembers(List.of(node.name())),
+                            new AdminRequest.AddMembers(List.of(node.name())),
                             () -> members().voters().contains(node.self())
                                     && !members().joint(),
                             node.name() + " is not added again");
                 }
             }
         }
-        repeat(new Order.SetMembers(names(voters)), this::isHealthy, "the group is not healthy after the remedy");
+        repeat(
+                new AdminRequest.SetMembers(names(voters)),
+                this::isHealthy,
+                "the group is not healthy after the remedy");
     }
 
     // ---- second bootstrap
 
-    void wipeFounders() {
+    void wipeInitialMembers() {
         begin("a minority bootstraps again", checker);
         List<SimNode> wiped = voters.subList(0, 1 + random.nextInt(minorityOf(voters)));
         List<SimNode> others = voters.subList(wiped.size(), voters.size());
@@ -106,7 +109,7 @@ final class MistakeIncident extends OperatorIncident {
         }
         for (SimNode node : wiped) {
             repeat(
-                    new Order.ReplaceMember(node.name()),
+                    new AdminRequest.ReplaceMember(node.name()),
                     () -> members().voters().contains(node.self()) && !members().joint(),
                     node.name() + " is not replaced");
         }
@@ -123,12 +126,12 @@ final class MistakeIncident extends OperatorIncident {
     void deleteGroup() {
         begin("the group is deleted", checker);
         voters.subList(0, random.nextInt(minorityOf(voters) + 1)).forEach(this::stop);
-        order(new Order.DeleteGroup());
+        order(new AdminRequest.DeleteGroup());
         simulation.runUntil(simulation.now() + random.around(20 * simulation.profile().hop));
         voters.stream().filter(node -> random.chance(2 * CRASH)).forEach(this::stop);
         work();
         settle();
-        repeat(new Order.DeleteGroup(), checker::isDeleted, "the deletion is not committed");
+        repeat(new AdminRequest.DeleteGroup(), checker::isDeleted, "the deletion is not committed");
         await(() -> voters.stream().allMatch(SimNode::erased), "a member keeps its data");
         restartAll();
         await(() -> voters.stream().allMatch(SimNode::erased), "a restart resurrects the group");

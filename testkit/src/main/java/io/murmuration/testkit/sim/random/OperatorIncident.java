@@ -2,9 +2,9 @@ package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.FaultProfile;
@@ -67,7 +67,7 @@ abstract class OperatorIncident {
         if (profile.has(Fault.RESTORE_FROM_COPY)) {
             new MistakeIncident(simulation, random, voters, leader).restoreFromCopy();
         } else if (profile.has(Fault.WIPED_FOUNDER)) {
-            new MistakeIncident(simulation, random, voters, leader).wipeFounders();
+            new MistakeIncident(simulation, random, voters, leader).wipeInitialMembers();
         } else if (profile.has(Fault.DELETE_GROUP)) {
             new MistakeIncident(simulation, random, voters, leader).deleteGroup();
         } else if (profile.has(Fault.RESTORE_BACKUP)) {
@@ -126,29 +126,29 @@ abstract class OperatorIncident {
         }
     }
 
-    void wipe(SimNode node, List<String> founders, boolean mayFound) {
+    void wipe(SimNode node, List<String> initialMembers, boolean mayBootstrap) {
         stop(node);
         simulation.trace("the disk of " + node.name() + " is wiped");
         node.host().wipe();
-        node.configure(new SimNode.Startup(founders, mayFound, ""));
+        node.configure(new SimNode.Startup(initialMembers, mayBootstrap, ""));
         start(node);
     }
 
-    void order(Order order) {
+    void order(AdminRequest adminRequest) {
         List<SimNode> running = voters.stream()
                 .filter(node -> node.log() != null && isManaged(node))
                 .toList();
         if (!running.isEmpty()) {
             SimNode node = running.stream().filter(SimNode::leads).findFirst().orElse(random.pick(running));
-            group.operators().give(node, order, Simulation.RECOVERY);
+            group.operators().give(node, adminRequest, Simulation.RECOVERY);
         }
     }
 
     /** Retries the request, because a crash may have lost it or another one may still be in flight. */
-    void repeat(Order order, BooleanSupplier done, String otherwise) {
+    void repeat(AdminRequest adminRequest, BooleanSupplier done, String otherwise) {
         for (int tries = 0; tries < 3 && !done.getAsBoolean(); tries++) {
             voters.forEach(this::start);
-            order(order);
+            order(adminRequest);
             holdsWithin(done, Simulation.RECOVERY);
         }
         await(done, otherwise);

@@ -1,9 +1,9 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Halt;
-import io.murmuration.core.model.Order;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;
@@ -44,7 +44,7 @@ final class RecoveredTwiceIncident extends OperatorIncident implements SimObserv
         if (grown) {
             simulation.network().calm();
             start(first);
-            Order add = new Order.AddMembers(List.of(voters.get(2).name()));
+            AdminRequest add = new AdminRequest.AddMembers(List.of(voters.get(2).name()));
             await(() -> isGrown(add), "the first recovery does not grow");
             simulation.network().disturb();
         }
@@ -62,14 +62,14 @@ final class RecoveredTwiceIncident extends OperatorIncident implements SimObserv
             overrule(halted);
         }
         wipe(halted, names(voters), false);
-        repeat(new Order.SetMembers(names(voters)), this::isHealthy, "the group does not grow back");
+        repeat(new AdminRequest.SetMembers(names(voters)), this::isHealthy, "the group does not grow back");
         await(
                 () -> voters.stream()
                         .allMatch(node -> node.notices().otherGroups().isEmpty()),
                 "another group is still reported");
     }
 
-    private boolean isGrown(Order add) {
+    private boolean isGrown(AdminRequest add) {
         if (members().voters().size() == 1) {
             order(add);
         }

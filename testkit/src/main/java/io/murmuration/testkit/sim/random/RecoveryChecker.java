@@ -4,9 +4,9 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.Sessions;
 import io.murmuration.core.client.HashCollector;
 import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.check.SameOnAllReplicas;
@@ -207,8 +207,10 @@ final class RecoveryChecker {
             for (int tries = 1; lost(node); tries++) {
                 boolean votes =
                         members().voters().stream().anyMatch(peer -> peer.node().equals(node.name()));
-                Order order = votes ? new Order.ReplaceMember(node.name()) : new Order.AddMembers(List.of(node.name()));
-                group.operators().give(awaitHealthy().get(0), order, Simulation.RECOVERY - 2);
+                AdminRequest adminRequest = votes
+                        ? new AdminRequest.ReplaceMember(node.name())
+                        : new AdminRequest.AddMembers(List.of(node.name()));
+                group.operators().give(awaitHealthy().get(0), adminRequest, Simulation.RECOVERY - 2);
                 await(() -> group.operators().open() == 0, "an admin request is still in flight");
                 SimCall ended = Objects.requireNonNull(group.operators().last());
                 require(

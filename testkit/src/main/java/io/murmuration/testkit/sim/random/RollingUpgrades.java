@@ -70,7 +70,7 @@ final class RollingUpgrades {
     }
 
     private void pick(SimNode node) {
-        long process = node.lifeOf(ActorKind.CALLER);
+        long process = node.instanceOf(ActorKind.CALLER);
         if (active && pickedBy[node.number()] != process) {
             pickedBy[node.number()] = process;
             levels[node.number()] =

@@ -240,8 +240,8 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     }
 
     @Override
-    public void dozes() {
-        simulation.idlePeriods().dozes();
+    public void quiesced() {
+        simulation.idlePeriods().quiesced();
     }
 
     // ---- for the clients and operators

@@ -1,7 +1,7 @@
 package io.murmuration.testkit.sim.random;
 
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Peer;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.check.ConfigurationTracker;
@@ -91,18 +91,18 @@ final class SimOperators {
     private void order() {
         List<SimNode> up = group.nodes().stream().filter(SimNode::up).toList();
         if (open == 0 && group.checker().founded() && !up.isEmpty()) {
-            Order order = draw();
-            if (order != null) {
+            AdminRequest adminRequest = draw();
+            if (adminRequest != null) {
                 int timeouts = random.chance(0.2) ? 4 : REQUEST_TIMEOUTS;
-                give(random.pick(up), order, timeouts);
+                give(random.pick(up), adminRequest, timeouts);
             }
         }
     }
 
     /** Submits a request to a node's Gateway. */
-    void give(SimNode node, Order order, int timeouts) {
-        SimCall call = new SimCall(++numbers, node.name(), order, group.now(), timeouts * timeout);
-        Set<String> target = target(order, voters());
+    void give(SimNode node, AdminRequest adminRequest, int timeouts) {
+        SimCall call = new SimCall(++numbers, node.name(), adminRequest, group.now(), timeouts * timeout);
+        Set<String> target = target(adminRequest, voters());
         if (!target.isEmpty()) {
             targets.put(call.number, target);
         }
@@ -124,30 +124,30 @@ final class SimOperators {
         group.trace(call + " ended " + call.status + " (" + call.answer + ")");
     }
 
-    private @Nullable Order draw() {
+    private @Nullable AdminRequest draw() {
         Set<String> voters = voters();
         if (voters.isEmpty()) {
             return null;
         }
         if (profile.has(Fault.HAND_OVER) && (!profile.has(Fault.CHANGE_MEMBERS) || random.nextBoolean())) {
-            return new Order.HandOver(random.chance(0.3) ? null : random.pick(List.copyOf(voters)));
+            return new AdminRequest.TransferLeadership(random.chance(0.3) ? null : random.pick(List.copyOf(voters)));
         }
-        Order order = change(voters);
-        return order != null && viable(target(order, voters)) ? order : null;
+        AdminRequest adminRequest = change(voters);
+        return adminRequest != null && viable(target(adminRequest, voters)) ? adminRequest : null;
     }
 
-    private @Nullable Order change(Set<String> voters) {
+    private @Nullable AdminRequest change(Set<String> voters) {
         List<String> others = group.group().names().stream()
                 .filter(name -> !voters.contains(name))
                 .toList();
         List<String> lost = voters.stream().filter(name -> !healthy(name)).toList();
         int kind = random.nextInt(4);
         if (!lost.isEmpty() && random.nextBoolean()) {
-            return new Order.ReplaceMember(random.pick(lost));
+            return new AdminRequest.ReplaceMember(random.pick(lost));
         } else if (kind == 0 && !others.isEmpty()) {
-            return new Order.AddMembers(List.of(random.pick(others)));
+            return new AdminRequest.AddMembers(List.of(random.pick(others)));
         } else if (kind == 1 && voters.size() > 1) {
-            return new Order.RemoveMembers(List.of(random.pick(List.copyOf(voters))));
+            return new AdminRequest.RemoveMembers(List.of(random.pick(List.copyOf(voters))));
         }
         List<String> chosen = new ArrayList<>();
         for (String name : group.group().names()) {
@@ -155,18 +155,18 @@ final class SimOperators {
                 chosen.add(name);
             }
         }
-        return chosen.isEmpty() ? null : new Order.SetMembers(chosen);
+        return chosen.isEmpty() ? null : new AdminRequest.SetMembers(chosen);
     }
 
-    private static Set<String> target(Order order, Set<String> voters) {
+    private static Set<String> target(AdminRequest adminRequest, Set<String> voters) {
         Set<String> target = new TreeSet<>(voters);
-        if (order instanceof Order.AddMembers add) {
+        if (adminRequest instanceof AdminRequest.AddMembers add) {
             target.addAll(add.nodes());
-        } else if (order instanceof Order.RemoveMembers remove) {
+        } else if (adminRequest instanceof AdminRequest.RemoveMembers remove) {
             remove.nodes().forEach(target::remove);
-        } else if (order instanceof Order.SetMembers set) {
+        } else if (adminRequest instanceof AdminRequest.SetMembers set) {
             target = new TreeSet<>(set.nodes());
-        } else if (order instanceof Order.HandOver) {
+        } else if (adminRequest instanceof AdminRequest.TransferLeadership) {
             target.clear();
         }
         return target;

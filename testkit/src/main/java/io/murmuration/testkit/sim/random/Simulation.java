@@ -107,7 +107,7 @@ public final class Simulation {
         this.upgrades = new RollingUpgrades(this, named, managed, upgrading);
         this.idling = new SimRandom(~seed + 8);
         this.world = outsideWorld(named, application, allowed, idling.split());
-        SimGroup first = named.foundedBy(profile.founders(named.names().size(), new SimRandom(~seed)));
+        SimGroup first = named.foundedBy(profile.initialMembers(named.names().size(), new SimRandom(~seed)));
         int nodes = first.names().size();
         this.network =
                 new SimNetwork(nodes, groupProfile.count, profile, root.split(), new SimRandom(seed ^ 0x57415953));
@@ -232,8 +232,8 @@ public final class Simulation {
             queue.add(event.postponed(pausedUntil[node.number()]));
             return;
         }
-        if (node != null && event.to() != null && stalled.holds(node, event.to(), event.life(), now)) {
-            queue.add(event.keptFor(node.lifeOf(event.to()), now + stalled.rest(node, event.to(), now)));
+        if (node != null && event.to() != null && stalled.holds(node, event.to(), event.instance(), now)) {
+            queue.add(event.keptFor(node.instanceOf(event.to()), now + stalled.rest(node, event.to(), now)));
             return;
         }
         steps++;
@@ -264,7 +264,7 @@ public final class Simulation {
 
     private void deliver(Event event, SimNode node) {
         ActorKind to = Objects.requireNonNull(event.to());
-        boolean meant = event.life() == Event.ANY_LIFE || event.life() == node.lifeOf(to);
+        boolean meant = event.instance() == Event.ANY_INSTANCE || event.instance() == node.instanceOf(to);
         if (!meant || !node.hears(to)) {
             if (event.message() instanceof Message.Asked asked) {
                 node.end(asked.call(), SimCall.Status.UNKNOWN, 0, "the process died before it received the call");
@@ -289,8 +289,8 @@ public final class Simulation {
 
     void post(SimNode node, ActorKind from, ActorKind to, Object message) {
         if (holdsAppends && message instanceof LogMessage.Append) {
-            long life = node.lifeOf(to);
-            heldAppends.add(() -> add(now, node, life, from.word(), to, message));
+            long instance = node.instanceOf(to);
+            heldAppends.add(() -> add(now, node, instance, from.word(), to, message));
             return;
         }
         int channel = (node.slot() * ActorKind.COUNT + from.slot()) * ActorKind.COUNT + to.slot();
@@ -299,11 +299,11 @@ public final class Simulation {
             at += mailboxes.around(20 * FaultProfile.MILLI);
         }
         localAt[channel] = Math.max(localAt[channel], at);
-        add(localAt[channel], node, node.lifeOf(to), from.word(), to, message);
+        add(localAt[channel], node, node.instanceOf(to), from.word(), to, message);
     }
 
     void postLater(SimNode node, ActorKind to, long nanos, Object message) {
-        add(now + nanos, node, node.lifeOf(to), null, to, message);
+        add(now + nanos, node, node.instanceOf(to), null, to, message);
     }
 
     void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
@@ -313,17 +313,17 @@ public final class Simulation {
         if (at == SimNetwork.LOST) {
             return;
         }
-        add(at, receiver, Event.ANY_LIFE, sender, to, message);
+        add(at, receiver, Event.ANY_INSTANCE, sender, to, message);
         long again = network.secondArrival(at);
         // Pekko delivers at most once. Only that allows a refused proposal to be reported as not applied.
         boolean doubles = !(message.body() instanceof ClientRpc.Propose);
         if (again != SimNetwork.LOST && doubles) {
-            add(again, receiver, Event.ANY_LIFE, sender, to, message);
+            add(again, receiver, Event.ANY_INSTANCE, sender, to, message);
         }
         if (!calm && message.group() != null && strays.chance(groupProfile.stray)) {
             SimNode neighbour = strays.pick(groups).node(other);
             if (neighbour != receiver && to != ActorKind.GROUP) {
-                add(at, neighbour, Event.ANY_LIFE, sender, to, message);
+                add(at, neighbour, Event.ANY_INSTANCE, sender, to, message);
             }
         }
     }
@@ -332,7 +332,7 @@ public final class Simulation {
         long due = node.clock().when(local, now);
         long at = (due + groupProfile.tick - 1) / groupProfile.tick * groupProfile.tick
                 + mailboxes.nextLong(several() ? 5 * FaultProfile.MICRO : 100 * FaultProfile.MICRO);
-        add(at, node, node.lifeOf(actor), null, actor, new Event.Ring(local));
+        add(at, node, node.instanceOf(actor), null, actor, new Event.Ring(local));
     }
 
     void sync(SimNode node) {
@@ -388,14 +388,14 @@ public final class Simulation {
 
     /** Schedules an action that belongs to no node. */
     void later(long nanos, String what, Runnable act) {
-        add(now + nanos, null, Event.ANY_LIFE, null, null, new Event.Deed(what, act));
+        add(now + nanos, null, Event.ANY_INSTANCE, null, null, new Event.Deed(what, act));
     }
 
     /** Schedules an action for the current instance of a node's actor or process. A restart cancels it. */
     void later(SimNode node, ActorKind actor, long nanos, String what, Runnable act) {
-        long meant = node.lifeOf(actor);
+        long meant = node.instanceOf(actor);
         add(now + nanos, node, meant, null, null, new Event.Deed(node.label() + what, () -> {
-            if (node.up() && node.lifeOf(actor) == meant) {
+            if (node.up() && node.instanceOf(actor) == meant) {
                 act.run();
             }
         }));

@@ -53,7 +53,7 @@ final class StateComparisons {
         }
         // As in production, a node may know only an outdated configuration.
         Set<String> contacts =
-                new TreeSet<>(calm ? group.group().names() : group.group().founders());
+                new TreeSet<>(calm ? group.group().names() : group.group().initialMembers());
         contacts.add(node.name());
         UUID id = new UUID(random.nextLong(), random.nextLong());
         node.post(ActorKind.CALLER, ActorKind.GATEWAY, new Message.Verify(id, contacts, timeoutNanos, result -> {

@@ -1,10 +1,10 @@
 package io.murmuration.testkit.sim.random;
 
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.StoreRecord;
-import io.murmuration.core.model.SuccessorSnapshot;
+import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.testkit.sim.check.SuccessorChecker;
 import io.murmuration.testkit.sim.node.SimDisk;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -62,7 +62,7 @@ abstract class SuccessorIncident extends OperatorIncident {
             voters.stream().filter(checker::inPredecessor).toList().forEach(this::empty);
         }
         if (atOnce) {
-            repeat(new Order.SetMembers(names(voters)), this::isHealthy, "the group does not grow back");
+            repeat(new AdminRequest.SetMembers(names(voters)), this::isHealthy, "the group does not grow back");
         }
         for (SimNode node : voters) {
             awaitLeader();
@@ -81,20 +81,20 @@ abstract class SuccessorIncident extends OperatorIncident {
     }
 
     private void admit(SimNode node) {
-        Order order = members().named(node.name()).isPresent()
-                ? new Order.ReplaceMember(node.name())
-                : new Order.AddMembers(List.of(node.name()));
+        AdminRequest adminRequest = members().named(node.name()).isPresent()
+                ? new AdminRequest.ReplaceMember(node.name())
+                : new AdminRequest.AddMembers(List.of(node.name()));
         UUID own = checker.groupOf(node);
         if (own != null && !checker.isSuccessor(own)) {
             empty(node);
         }
         if (random.nextBoolean()) {
             simulation.network().disturb();
-            order(order);
+            order(adminRequest);
             work();
             settle();
         }
-        repeat(order, () -> isVoter(node), node.name() + " is not admitted to the new group");
+        repeat(adminRequest, () -> isVoter(node), node.name() + " is not admitted to the new group");
     }
 
     /** Restarts the node without data, and with settings that allow it to bootstrap. */

@@ -3,7 +3,7 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.ForkDetected;
-import io.murmuration.core.model.LostPatience;
+import io.murmuration.core.model.time.LocalTimeoutException;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.node.EventFormatter;
@@ -38,7 +38,7 @@ public final class ViolationReports {
         boolean expected = thrown instanceof FoldFailed
                 ? node.environment().mayFailToFold(node)
                 : thrown instanceof Diverged && node.environment().observer().hasForked();
-        if (!expected && !(thrown instanceof LostPatience)) {
+        if (!expected && !(thrown instanceof LocalTimeoutException)) {
             throw new Violation("CORE", String.valueOf(thrown.getMessage()), thrown);
         }
         trace.accept(node.name() + " stops its replica: " + thrown.getMessage());

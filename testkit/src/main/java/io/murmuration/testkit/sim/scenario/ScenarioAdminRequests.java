@@ -1,10 +1,10 @@
 package io.murmuration.testkit.sim.scenario;
 
+import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Order;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Ruling;
 import io.murmuration.core.model.Ticket;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -13,40 +13,40 @@ import java.util.stream.Collectors;
 final class ScenarioAdminRequests {
     private ScenarioAdminRequests() {}
 
-    static Order read(ScenarioArguments words) {
+    static AdminRequest read(ScenarioArguments words) {
         String what = words.next("add, remove, set, replace or hand-over");
         List<String> nodes = words.rest();
         if (what.equals("hand-over")) {
-            return new Order.HandOver(nodes.isEmpty() ? null : nodes.get(0));
+            return new AdminRequest.TransferLeadership(nodes.isEmpty() ? null : nodes.get(0));
         }
         if (nodes.isEmpty()) {
             throw new IllegalArgumentException("The request '" + what + "' needs at least one node.");
         }
         return switch (what) {
-            case "add" -> new Order.AddMembers(nodes);
-            case "remove" -> new Order.RemoveMembers(nodes);
-            case "set" -> new Order.SetMembers(nodes);
-            case "replace" -> new Order.ReplaceMember(nodes.get(0));
+            case "add" -> new AdminRequest.AddMembers(nodes);
+            case "remove" -> new AdminRequest.RemoveMembers(nodes);
+            case "set" -> new AdminRequest.SetMembers(nodes);
+            case "replace" -> new AdminRequest.ReplaceMember(nodes.get(0));
             default ->
                 throw new IllegalArgumentException(
                         "The request must be 'add', 'remove', 'set', 'replace' or 'hand-over', not '" + what + "'.");
         };
     }
 
-    static String of(Order order) {
-        if (order instanceof Order.AddMembers add) {
+    static String of(AdminRequest adminRequest) {
+        if (adminRequest instanceof AdminRequest.AddMembers add) {
             return "add " + String.join(" ", add.nodes());
         }
-        if (order instanceof Order.RemoveMembers remove) {
+        if (adminRequest instanceof AdminRequest.RemoveMembers remove) {
             return "remove " + String.join(" ", remove.nodes());
         }
-        if (order instanceof Order.SetMembers set) {
+        if (adminRequest instanceof AdminRequest.SetMembers set) {
             return "set " + String.join(" ", set.nodes());
         }
-        if (order instanceof Order.ReplaceMember replace) {
+        if (adminRequest instanceof AdminRequest.ReplaceMember replace) {
             return "replace " + replace.node();
         }
-        String to = ((Order.HandOver) order).to();
+        String to = ((AdminRequest.TransferLeadership) adminRequest).to();
         return to == null ? "transfer leadership" : "transfer leadership to " + to;
     }
 
@@ -63,7 +63,7 @@ final class ScenarioAdminRequests {
     }
 
     static String of(ClientRpc.Control control) {
-        return "request " + control.id() + ": " + of(control.order())
+        return "request " + control.id() + ": " + of(control.adminRequest())
                 + (control.ticket() == null ? "" : " (ticket " + of(control.ticket()) + ")");
     }
 
@@ -71,22 +71,22 @@ final class ScenarioAdminRequests {
         return ticket.number() + " of term " + ticket.term();
     }
 
-    static String of(ClientRpc.Ruled ruled) {
-        String what = "request " + ruled.id() + ": ";
-        Ruling ruling = ruled.ruling();
-        if (ruling instanceof Ruling.Settled settled) {
+    static String of(ClientRpc.ControlReply controlReply) {
+        String what = "request " + controlReply.id() + ": ";
+        AdminResponse response = controlReply.response();
+        if (response instanceof AdminResponse.Completed settled) {
             return what + "completed, " + of(settled.members());
         }
-        if (ruling instanceof Ruling.Underway underway) {
+        if (response instanceof AdminResponse.InProgress underway) {
             return what + "in progress, " + underway.how();
         }
-        if (ruling instanceof Ruling.Declined declined) {
+        if (response instanceof AdminResponse.Declined declined) {
             return what + "declined, " + declined.why();
         }
-        if (ruling instanceof Ruling.StillWanted asked) {
+        if (response instanceof AdminResponse.TicketIssued asked) {
             return what + "still wanted? (ticket " + of(asked.ticket()) + ")";
         }
-        String leader = ((Ruling.NotLeader) ruling).leader();
+        String leader = ((AdminResponse.NotLeader) response).leader();
         return what + "not leader" + (leader == null ? "" : ", ask " + leader);
     }
 }

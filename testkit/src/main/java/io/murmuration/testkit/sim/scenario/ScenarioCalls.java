@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.scenario;
 
-import io.murmuration.core.model.Order;
+import io.murmuration.core.model.AdminRequest;
 import io.murmuration.machine.Command;
 import io.murmuration.testkit.sim.check.CallLog;
 import io.murmuration.testkit.sim.node.SimCall;
@@ -22,9 +22,13 @@ final class ScenarioCalls implements CallLog {
         return call;
     }
 
-    SimCall order(SimNode node, Order order, long timeout) {
+    SimCall order(SimNode node, AdminRequest adminRequest, long timeout) {
         SimCall call = new SimCall(
-                history.size() + 1, node.name(), order, node.environment().now(), timeout);
+                history.size() + 1,
+                node.name(),
+                adminRequest,
+                node.environment().now(),
+                timeout);
         history.add(call);
         return call;
     }

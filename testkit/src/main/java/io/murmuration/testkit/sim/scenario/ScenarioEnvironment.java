@@ -3,7 +3,7 @@ package io.murmuration.testkit.sim.scenario;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.election.Role;
-import io.murmuration.core.model.LostPatience;
+import io.murmuration.core.model.time.LocalTimeoutException;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.check.InvariantChecker;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
@@ -51,9 +51,9 @@ public final class ScenarioEnvironment implements Environment {
     private long fences;
     private long now;
 
-    ScenarioEnvironment(List<String> names, int founders, ScenarioTranscript transcript) {
+    ScenarioEnvironment(List<String> names, int initialMembers, ScenarioTranscript transcript) {
         this.group = SimGroup.of(names, Registers.machine(), ELECTION_TIMEOUT, List.of())
-                .foundedBy(founders);
+                .foundedBy(initialMembers);
         this.transcript = transcript;
         this.formatter = new ScenarioFormatter(group.codec());
         this.messageLog = new ScenarioMessageLog(transcript, formatter);
@@ -86,7 +86,7 @@ public final class ScenarioEnvironment implements Environment {
         if (inside.holds(path)) {
             transcript.event(node.name(), to.word(), "has a held message from " + from.word() + ": " + local(message));
         }
-        inside.add(new Local(path, node.lifeOf(to), message));
+        inside.add(new Local(path, node.instanceOf(to), message));
     }
 
     @Override
@@ -101,7 +101,7 @@ public final class ScenarioEnvironment implements Environment {
 
     @Override
     public void wake(SimNode node, ActorKind actor, long local) {
-        timers.add(new Timer(node, actor, node.lifeOf(actor), local));
+        timers.add(new Timer(node, actor, node.instanceOf(actor), local));
     }
 
     @Override
@@ -127,7 +127,8 @@ public final class ScenarioEnvironment implements Environment {
     public void aside(SimNode node, String what, Runnable end) {
         Path path = new Path(ActorKind.SNAPSHOTS, ActorKind.STORE);
         locals(node)
-                .add(new Local(path, node.lifeOf(ActorKind.GATEWAY), new ScenarioMailboxes.BackgroundTask(what, end)));
+                .add(new Local(
+                        path, node.instanceOf(ActorKind.GATEWAY), new ScenarioMailboxes.BackgroundTask(what, end)));
     }
 
     @Override
@@ -151,7 +152,7 @@ public final class ScenarioEnvironment implements Environment {
     }
 
     private void enqueueAction(SimNode node, Runnable act) {
-        locals(node).add(new Local(new Path(ActorKind.STORE, ActorKind.STORE), node.lifeOf(ActorKind.STORE), act));
+        locals(node).add(new Local(new Path(ActorKind.STORE, ActorKind.STORE), node.instanceOf(ActorKind.STORE), act));
     }
 
     // ---- inside a node
@@ -168,7 +169,7 @@ public final class ScenarioEnvironment implements Environment {
             act.run();
             messageLog.recordSnapshots(node, held);
         } catch (RuntimeException thrown) {
-            if (!(thrown instanceof LostPatience)) {
+            if (!(thrown instanceof LocalTimeoutException)) {
                 throw new Violation("CORE", String.valueOf(thrown.getMessage()), thrown);
             }
             transcript.event(node.name(), ActorKind.GROUP.word(), "stops its replica: " + thrown.getMessage());
@@ -198,7 +199,7 @@ public final class ScenarioEnvironment implements Environment {
             return;
         }
         ActorKind to = local.path().to();
-        if (local.instance() != node.lifeOf(to)) {
+        if (local.instance() != node.instanceOf(to)) {
             return;
         }
         if (local.message() instanceof Runnable action) {

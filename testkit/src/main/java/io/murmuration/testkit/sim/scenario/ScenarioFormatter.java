@@ -76,7 +76,7 @@ final class ScenarioFormatter {
     }
 
     private static String bootstrap(Rpc body) {
-        if (body instanceof FoundingRpc.AreYouEmpty) {
+        if (body instanceof FoundingRpc.BootstrapProbe) {
             return "are you empty?";
         }
         if (body instanceof FoundingRpc.Empty) {
@@ -85,7 +85,7 @@ final class ScenarioFormatter {
         if (body instanceof FoundingRpc.Invited) {
             return "you are invited";
         }
-        return body instanceof FoundingRpc.Knows ? "the group exists" : "the group is bootstrapped";
+        return body instanceof FoundingRpc.GroupExists ? "the group exists" : "the group is bootstrapped";
     }
 
     private static String election(ElectionRpc rpc) {
@@ -146,7 +146,7 @@ final class ScenarioFormatter {
         }
         if (rpc instanceof ClientRpc.Propose ask) {
             StringJoiner words = new StringJoiner(", ", "propose ", "");
-            ask.proposals().forEach(each -> words.add("sequence " + each.serial() + ": " + command(each.command())));
+            ask.proposals().forEach(each -> words.add("sequence " + each.sequence() + ": " + command(each.command())));
             return words.toString();
         }
         if (rpc instanceof ClientRpc.Opened reply) {
@@ -156,11 +156,11 @@ final class ScenarioFormatter {
             StringJoiner words = new StringJoiner(", ");
             reply.outcomes()
                     .forEach(each -> words.add(
-                            "sequence " + each.serial() + " at index " + each.index() + ": " + of(each.reply())));
+                            "sequence " + each.sequence() + " at index " + each.index() + ": " + of(each.reply())));
             return words.toString();
         }
         if (rpc instanceof ClientRpc.Refused reply) {
-            String what = reply.serials().isEmpty() ? "the session" : "sequences " + reply.serials();
+            String what = reply.sequences().isEmpty() ? "the session" : "sequences " + reply.sequences();
             return "refused " + what + hint(reply.refusal(), reply.leader())
                     + (reply.surely() ? ", this copy cannot commit" : ", this copy may still commit");
         }
@@ -176,7 +176,7 @@ final class ScenarioFormatter {
         if (rpc instanceof ClientRpc.Control order) {
             return ScenarioAdminRequests.of(order);
         }
-        if (rpc instanceof ClientRpc.Ruled reply) {
+        if (rpc instanceof ClientRpc.ControlReply reply) {
             return ScenarioAdminRequests.of(reply);
         }
         return EventFormatter.of(rpc);

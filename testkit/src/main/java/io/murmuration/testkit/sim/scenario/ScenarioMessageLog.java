@@ -64,7 +64,7 @@ final class ScenarioMessageLog {
             return seen.add(route + " offers " + offer.term() + " " + offer.snapshot());
         }
         if (body instanceof SnapshotRpc.SnapshotWanted) {
-            return seen.add(route + " wants " + envelope.from().lifeOf(ActorKind.SNAPSHOTS));
+            return seen.add(route + " wants " + envelope.from().instanceOf(ActorKind.SNAPSHOTS));
         }
         return !(body instanceof LogRpc.AppendEntries append)
                 || !append.entries().isEmpty();

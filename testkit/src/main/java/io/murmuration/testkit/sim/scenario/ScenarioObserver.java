@@ -222,8 +222,8 @@ final class ScenarioObserver implements SimObserver {
 
     @Override
     public void ended(SimCall call) {
-        String what = call.order != null
-                ? ScenarioAdminRequests.of(call.order)
+        String what = call.adminRequest != null
+                ? ScenarioAdminRequests.of(call.adminRequest)
                 : call.command != null ? call.command.toString() : call.local ? "local read" : "read";
         String answer = answer(call);
         transcript.event(
@@ -232,8 +232,8 @@ final class ScenarioObserver implements SimObserver {
                 switch (call.status) {
                     case OPEN -> "waits";
                     case OK ->
-                        "receives " + answer + (call.order == null ? " at index " + call.index : "") + " (" + what
-                                + ")";
+                        "receives " + answer + (call.adminRequest == null ? " at index " + call.index : "") + " ("
+                                + what + ")";
                     case FAILED -> "receives NOT APPLIED (" + what + "): " + firstSentence(answer);
                     case UNKNOWN -> "receives UNKNOWN (" + what + "): " + firstSentence(answer);
                 });

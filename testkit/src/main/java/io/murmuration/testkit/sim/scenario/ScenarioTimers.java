@@ -14,7 +14,7 @@ final class ScenarioTimers {
     /** The timer of one instance of an actor. Its deadline is on the node's clock. */
     record Timer(SimNode node, ActorKind actor, long instance, long local) {
         boolean isArmed() {
-            return node.hears(actor) && node.lifeOf(actor) == instance && node.armed(actor, local);
+            return node.hears(actor) && node.instanceOf(actor) == instance && node.armed(actor, local);
         }
     }
 

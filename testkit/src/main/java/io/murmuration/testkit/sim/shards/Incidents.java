@@ -38,7 +38,7 @@ final class Incidents {
     private final Operator operator;
     private final SimRandom random;
     private final long timeout;
-    private final Duration patience;
+    private final Duration requestTimeout;
 
     /** Increases with a restore of the service and with the end of the faults, which both end every incident. */
     private int era;
@@ -53,7 +53,7 @@ final class Incidents {
         this.operator = operator;
         this.random = random;
         this.timeout = simulation.timeout();
-        this.patience = Duration.ofNanos(10 * timeout);
+        this.requestTimeout = Duration.ofNanos(10 * timeout);
     }
 
     void calm() {
@@ -86,7 +86,7 @@ final class Incidents {
             simulation.processes().stream()
                     .flatMap(process -> process.host.nodes().stream())
                     .forEach(node ->
-                            node.configure(new SimNode.Startup(node.startup().founders(), false, "")));
+                            node.configure(new SimNode.Startup(node.startup().initialMembers(), false, "")));
         }
         return created;
     }
@@ -152,7 +152,7 @@ final class Incidents {
             Replica<?> replica =
                     simulation.processOf(leader).groups().replica(leader.group().name());
             if (replica != null) {
-                var unused = replica.members().set(voters, patience);
+                var unused = replica.members().set(voters, requestTimeout);
             }
         } else {
             drain(process);
@@ -161,11 +161,11 @@ final class Incidents {
 
     private void drain(SimProcess process) {
         operator.note("drains " + process.name());
-        admin(admin -> admin.drain(process.name(), patience));
+        admin(admin -> admin.drain(process.name(), requestTimeout));
         if (process.isUp()) {
-            var unused = process.service().admin().drain(process.name(), patience);
+            var unused = process.service().admin().drain(process.name(), requestTimeout);
         }
-        after(80, () -> admin(admin -> admin.cancelDrain(process.name(), patience)));
+        after(80, () -> admin(admin -> admin.cancelDrain(process.name(), requestTimeout)));
     }
 
     private void admin(Consumer<ShardAdmin> request) {
@@ -343,13 +343,13 @@ final class Incidents {
         ShardAdmin admin = process.service().admin();
         Map<Integer, Operator.Backup> files = new TreeMap<>();
         Runnable resume = () -> {
-            var unused = admin.resumeDeliveries(id, patience).thenAccept(broken -> {
+            var unused = admin.resumeDeliveries(id, requestTimeout).thenAccept(broken -> {
                 if (broken.isEmpty() && era == began) {
                     after(20, () -> restore(files, only));
                 }
             });
         };
-        var unused = admin.pauseDeliveries(id, patience.multipliedBy(2), patience)
+        var unused = admin.pauseDeliveries(id, requestTimeout.multipliedBy(2), requestTimeout)
                 .thenRun(() -> download(MAP, files, () -> when(process::isUp, 0, resume)));
     }
 
@@ -365,7 +365,7 @@ final class Incidents {
         if (node == null || replica == null) {
             return;
         }
-        var unused = replica.readIndexed(state -> true, patience).thenAccept(read -> {
+        var unused = replica.readIndexed(state -> true, requestTimeout).thenAccept(read -> {
             replica.requestSnapshot();
             when(() -> covers(operator.backup(node), read.index()), 10, () -> {
                 files.put(shard, Objects.requireNonNull(operator.backup(node)));

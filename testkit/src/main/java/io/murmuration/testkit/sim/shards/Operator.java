@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.shards;
 
-import io.murmuration.core.founding.HaltedReplica;
+import io.murmuration.core.bootstrap.HaltedReplica;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
@@ -10,8 +10,8 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.StoreRecord;
-import io.murmuration.core.model.SuccessorRecords;
-import io.murmuration.core.model.SuccessorSnapshot;
+import io.murmuration.core.model.storage.SuccessorRecords;
+import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.SimDisk;
@@ -206,7 +206,7 @@ final class Operator {
     void keepHistory(SimNode node) {
         HaltedReplica halted = Objects.requireNonNull(node.halted());
         note("keeps the history of " + node.label());
-        node.configure(new SimNode.Startup(node.startup().founders(), false, halted.token()));
+        node.configure(new SimNode.Startup(node.startup().initialMembers(), false, halted.token()));
         restart(simulation.processOf(node));
     }
 

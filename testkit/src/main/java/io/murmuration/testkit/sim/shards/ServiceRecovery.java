@@ -1,7 +1,7 @@
 package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.Replica;
-import io.murmuration.core.founding.HaltedReplica;
+import io.murmuration.core.bootstrap.HaltedReplica;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
@@ -286,9 +286,9 @@ final class ServiceRecovery {
                 }
             }
         }
-        Duration patience = Duration.ofNanos(10 * timeout);
+        Duration requestTimeout = Duration.ofNanos(10 * timeout);
         for (SimProcess process : simulation.nodes()) {
-            if (!process.isUp() || result(process.service().admin().placement(patience)) == null) {
+            if (!process.isUp() || result(process.service().admin().placement(requestTimeout)) == null) {
                 return process.name() + " cannot read the map";
             }
         }
@@ -305,15 +305,15 @@ final class ServiceRecovery {
 
     private @Nullable String whyNotSettled() {
         SimProcess first = simulation.nodes().get(0);
-        Duration patience = Duration.ofNanos(10 * timeout);
-        Placement placement = first.isUp() ? result(first.service().admin().placement(patience)) : null;
+        Duration requestTimeout = Duration.ofNanos(10 * timeout);
+        Placement placement = first.isUp() ? result(first.service().admin().placement(requestTimeout)) : null;
         if (placement == null) {
             return "The map cannot be read";
         }
         for (Placement.Node node : placement.nodes()) {
             if (node.state() == Placement.NodeState.DRAINING && first.isUp()) {
                 // It was accepted with the nodes of its time.
-                var unused = first.service().admin().cancelDrain(node.name(), patience);
+                var unused = first.service().admin().cancelDrain(node.name(), requestTimeout);
             }
         }
         if (!placement.balanced()) {

@@ -195,7 +195,7 @@ public final class ServiceSimulation implements Environment {
 
     private void deliver(Event event, SimNode node) {
         ActorKind to = Objects.requireNonNull(event.to());
-        if ((event.life() != Event.ANY_LIFE && event.life() != node.lifeOf(to)) || !node.hears(to)) {
+        if ((event.instance() != Event.ANY_INSTANCE && event.instance() != node.instanceOf(to)) || !node.hears(to)) {
             return;
         }
         if (!(event.message() instanceof Event.Ring ring)) {
@@ -246,13 +246,18 @@ public final class ServiceSimulation implements Environment {
     // ---- events
 
     private void add(
-            long at, @Nullable SimNode node, long life, @Nullable String from, @Nullable ActorKind to, Object message) {
-        queue.add(new Event(at, order++, node, life, from, to, message));
+            long at,
+            @Nullable SimNode node,
+            long instance,
+            @Nullable String from,
+            @Nullable ActorKind to,
+            Object message) {
+        queue.add(new Event(at, order++, node, instance, from, to, message));
     }
 
     /** Schedules an action that belongs to no node. */
     void later(long nanos, String what, Runnable act) {
-        add(now + nanos, null, Event.ANY_LIFE, null, null, new Event.Deed(what, act));
+        add(now + nanos, null, Event.ANY_INSTANCE, null, null, new Event.Deed(what, act));
     }
 
     /** Schedules an action for the node's current process. */
@@ -261,9 +266,9 @@ public final class ServiceSimulation implements Environment {
     }
 
     private void later(SimNode node, ActorKind actor, long nanos, String what, Runnable act) {
-        long meant = node.lifeOf(actor);
+        long meant = node.instanceOf(actor);
         add(now + nanos, node, meant, null, null, new Event.Deed(what.isEmpty() ? "" : node.label() + what, () -> {
-            if (node.up() && node.lifeOf(actor) == meant) {
+            if (node.up() && node.instanceOf(actor) == meant) {
                 act.run();
             }
         }));
@@ -279,12 +284,12 @@ public final class ServiceSimulation implements Environment {
         int channel = (node.slot() * ActorKind.COUNT + from.slot()) * ActorKind.COUNT + to.slot();
         long at = now + random.nextLong(calm ? 20 * FaultProfile.MICRO : profile.step);
         localAt[channel] = Math.max(localAt[channel], at);
-        add(localAt[channel], node, node.lifeOf(to), from.word(), to, message);
+        add(localAt[channel], node, node.instanceOf(to), from.word(), to, message);
     }
 
     @Override
     public void postLater(SimNode node, ActorKind to, long nanos, Object message) {
-        add(now + nanos, node, node.lifeOf(to), null, to, message);
+        add(now + nanos, node, node.instanceOf(to), null, to, message);
     }
 
     @Override
@@ -292,11 +297,11 @@ public final class ServiceSimulation implements Environment {
         SimNode receiver = addressed(other).host.nodes().get(node.place());
         long at = network.arrival(node, from, receiver, to, now);
         if (at != SimNetwork.LOST) {
-            add(at, receiver, Event.ANY_LIFE, node.name(), to, message);
+            add(at, receiver, Event.ANY_INSTANCE, node.name(), to, message);
             long again = network.secondArrival(at);
             // Pekko delivers at most once. Only that allows a refused proposal to be reported as not applied.
             if (again != SimNetwork.LOST && !(message.body() instanceof ClientRpc.Propose)) {
-                add(again, receiver, Event.ANY_LIFE, node.name(), to, message);
+                add(again, receiver, Event.ANY_INSTANCE, node.name(), to, message);
             }
         }
     }
@@ -318,7 +323,7 @@ public final class ServiceSimulation implements Environment {
         add(
                 at + random.nextLong(5 * FaultProfile.MICRO),
                 node,
-                node.lifeOf(actor),
+                node.instanceOf(actor),
                 null,
                 actor,
                 new Event.Ring(localNanos));

@@ -30,23 +30,23 @@ import org.junit.jupiter.api.Timeout;
 final class SimulationTest {
     @Test
     @Tag("extended")
-    void groupsDozeWhereNothingGoesOnAndNeverWhereThereIsOneOnly() {
+    void idleGroupsQuiesceButASingleGroupNeverDoes() {
         SimulatedCluster<?> cluster =
                 SimulatedCluster.of(Registers.machine()).withoutEncoding().faults();
-        long dozes = 0;
+        long quiescences = 0;
 
         for (long seed = 1; seed <= 10; seed++) {
-            dozes += cluster.groups(3).seed(seed).run(Registers::next).dozes();
+            quiescences += cluster.groups(3).seed(seed).run(Registers::next).quiescences();
 
-            assertThat(cluster.groups(1).seed(seed).run(Registers::next).dozes())
+            assertThat(cluster.groups(1).seed(seed).run(Registers::next).quiescences())
                     .isZero();
         }
 
-        assertThat(dozes).isGreaterThan(30);
+        assertThat(quiescences).isGreaterThan(30);
     }
 
     @Test
-    void tellsWhichGroupWasAskedAndServesAll() {
+    void servesAllGroupsAndReportsTheGroupOfEachCall() {
         Set<String> answered = new TreeSet<>();
 
         Report report = SimulatedCluster.of(Registers.machine())
@@ -66,7 +66,7 @@ final class SimulationTest {
     }
 
     @Test
-    void namesTheGroupAndLetsHeartbeatsTravelTogether() {
+    void traceNamesTheGroupAndShowsBatchedHeartbeats() {
         List<String> lines = new ArrayList<>();
 
         SimulatedCluster.of(Registers.machine())
@@ -84,7 +84,7 @@ final class SimulationTest {
 
     @Test
     @Tag("extended")
-    void answersEveryCallInAQuietWorld() {
+    void answersMostCallsInARunWithoutFaults() {
         for (long seed = 1; seed <= 20; seed++) {
             Report report = SimulatedCluster.of(Registers.machine())
                     .withoutEncoding()
@@ -102,7 +102,7 @@ final class SimulationTest {
 
     @Test
     @Tag("extended")
-    void strikesAsOftenWithALongElectionTimeout() {
+    void injectsFaultsAsOftenWithALongElectionTimeout() {
         SimulatedCluster<?> cluster =
                 SimulatedCluster.of(Registers.machine()).withoutEncoding().groups(1);
         long usual = 0;
@@ -160,7 +160,7 @@ final class SimulationTest {
     }
 
     @Test
-    void findsAFoldThatGoesByTheOrderOfAHashMap() {
+    void findsAFoldThatDependsOnTheOrderOfAHashMap() {
         StateMachine<Map<String, Integer>> byOrder = StateMachine.startingFrom(Map.<String, Integer>of())
                 .<String, Name>on(Name.class, (state, name, meta) -> {
                     Map<String, Integer> next = new HashMap<>(state);
@@ -183,7 +183,7 @@ final class SimulationTest {
     }
 
     @Test
-    void saysWhenRepliesCannotBeCompared() {
+    void reportsRepliesThatCannotBeCompared() {
         StateMachine<Long> bytes = StateMachine.startingFrom(0L)
                 .<byte[], Hash>on(Hash.class, (state, hash, meta) -> Applied.of(state + 1, new byte[] {1}))
                 .covering(Hash.class);
@@ -193,7 +193,7 @@ final class SimulationTest {
     }
 
     @Test
-    void saysWhenStatesCannotBeCompared() {
+    void reportsStatesThatCannotBeCompared() {
         StateMachine<Picture> copied = StateMachine.startingFrom(new Picture(Optional.of(new byte[0])))
                 .<Integer, Count>on(
                         Count.class, (state, count, meta) -> Applied.of(new Picture(Optional.of(new byte[1])), 1))
@@ -205,7 +205,7 @@ final class SimulationTest {
 
     @Test
     @Tag("extended")
-    void takesACommandForAReply() {
+    void acceptsAReplyThatIsAlsoACommand() {
         StateMachine<Integer> echo = StateMachine.startingFrom(0)
                 .<Echo, Echo>on(Echo.class, (state, said, meta) -> Applied.of(state + 1, new Echo(state)))
                 .covering(Echo.class);
@@ -218,7 +218,7 @@ final class SimulationTest {
     }
 
     @Test
-    void takesReasonsThatAreTooLongToBeToldInFull() {
+    void acceptsRejectionReasonsThatAreTruncated() {
         String reason = "x".repeat(5_000);
         StateMachine<Long> wordy = StateMachine.startingFrom(0L)
                 .<Integer, Count>on(Count.class, (state, count, meta) -> Applied.rejected(state, reason))
@@ -301,7 +301,7 @@ final class SimulationTest {
     }
 
     @Test
-    void tellsOfCallsThatWereOpenWhenAViolationEndedTheRun() {
+    void reportsCallsInFlightWhenAViolationEndedTheRun() {
         List<Call> calls = new ArrayList<>();
         SimulatedCluster<?> cluster =
                 SimulatedCluster.of(Registers.machine()).withoutEncoding().always("nothing is ever set", Map::isEmpty);
@@ -316,7 +316,7 @@ final class SimulationTest {
     }
 
     @Test
-    void takesALawThatAsserts() {
+    void reportsAnAssertionErrorInAUserInvariantAsAViolation() {
         assertThatThrownBy(() -> SimulatedCluster.of(Registers.machine())
                         .withoutEncoding()
                         .always("no register is above 100", state -> {
@@ -331,7 +331,7 @@ final class SimulationTest {
     }
 
     @Test
-    void takesAWorkloadThatGivesOneObjectTwice() {
+    void acceptsAWorkloadThatReusesOneCommandObject() {
         Tick same = new Tick(1);
         StateMachine<Long> counter = StateMachine.startingFrom(0L)
                 .fold(Tick.class, (state, tick) -> state + 1)
@@ -342,7 +342,7 @@ final class SimulationTest {
     }
 
     @Test
-    void refusesSizesThatMakeNoSense() {
+    void refusesInvalidSizes() {
         SimulatedCluster<?> cluster = SimulatedCluster.of(Registers.machine()).withoutEncoding();
 
         assertThatThrownBy(() -> cluster.nodes(0)).hasMessageContaining("1 to 9 nodes, not 0");

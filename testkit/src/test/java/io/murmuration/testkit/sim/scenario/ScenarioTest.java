@@ -32,7 +32,7 @@ final class ScenarioTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void tellsWhatIsRecorded(String name) throws IOException {
+    void outputMatchesTheRecording(String name) throws IOException {
         Path file = SCRIPTS.resolve(name);
         String recorded = Files.readString(file);
 
@@ -50,7 +50,7 @@ final class ScenarioTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void saysFirstWhatItShowsAndWhereThatIsDemanded(String name) {
+    void scriptStartsWithACommentThatCitesItsSource(String name) {
         List<String> lines = read(SCRIPTS.resolve(name));
 
         assertThat(lines.get(0)).startsWith("# ");
@@ -68,7 +68,7 @@ final class ScenarioTest {
     }
 
     @Test
-    void tellsTheSameTwice() {
+    void scriptGivesTheSameOutputTwice() {
         String script = """
                 add-nodes 3
                 found
@@ -145,7 +145,7 @@ final class ScenarioTest {
     }
 
     @Test
-    void leavesWhatIsHeldWhereItIs() {
+    void heldMessagesStayInThePoolUntilReleased() {
         String script = """
                 add-nodes 3
                 quietly found
@@ -169,7 +169,7 @@ final class ScenarioTest {
     }
 
     @Test
-    void showsADifferenceWithWhatIsAroundIt() {
+    void showsADiffWithContextLines() {
         List<String> before = List.of("1", "2", "3", "4", "5", "old", "6");
         List<String> after = List.of("1", "2", "3", "4", "5", "new", "newer", "6");
 

@@ -130,13 +130,13 @@ public final class BankRoutes extends AllDirectives {
     private static HttpResponse explained(Explanation explanation) {
         ObjectNode json = Json.object();
         json.put("group", explanation.group()).put("node", explanation.node());
-        json.put("well", explanation.well()).put("summary", explanation.summary());
+        json.put("well", explanation.isHealthy()).put("summary", explanation.summary());
         ArrayNode findings = json.putArray("findings");
         for (Finding finding : explanation.findings()) {
             findings.addObject()
                     .put("kind", finding.kind().name())
-                    .put("about", finding.about())
-                    .put("sentence", finding.sentence());
+                    .put("about", finding.node())
+                    .put("sentence", finding.message());
         }
         return Json.answer(200, json);
     }

@@ -103,7 +103,7 @@ public final class EventStream {
         view.put("change", status.change());
         ObjectNode matched = view.putObject("matched");
         new TreeMap<>(status.matched()).forEach(matched::put);
-        view.put("why", status.why());
+        view.put("why", status.problem());
         if (window != null) {
             view.putObject("window")
                     .put("payments", window.value().payments())

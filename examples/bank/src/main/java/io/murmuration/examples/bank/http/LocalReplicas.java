@@ -71,7 +71,7 @@ final class LocalReplicas {
             if (!local.moving().contains(replica.group())) {
                 replica.findings()
                         .forEach(one -> findings.add(
-                                new Finding(one.kind(), one.about(), replica.group() + ": " + one.sentence())));
+                                new Finding(one.kind(), one.node(), replica.group() + ": " + one.message())));
             }
         }
         if (placement.equals(Placements.UNAVAILABLE)) {

@@ -67,7 +67,7 @@ class BankMainTest {
                 "cut | NODE",
                 "kill | NODE"
             })
-    void wrongUsageIsExitCodeTwoAndSaysWhy(String arguments, String why) {
+    void wrongUsageExitsWithTwoAndAReason(String arguments, String why) {
         assertThat(run(arguments.isEmpty() ? new String[0] : arguments.split(" ", -1)))
                 .isEqualTo(Exit.USAGE);
         assertThat(err.toString()).contains(why).doesNotContain("Exception");
@@ -94,7 +94,7 @@ class BankMainTest {
     }
 
     @Test
-    void noBankInTheFolderIsAClearError(@TempDir Path dir) {
+    void directoryWithoutABankIsAClearError(@TempDir Path dir) {
         assertThat(run("kill", "n1", "--dir", dir.toString())).isEqualTo(Exit.REJECTED);
         assertThat(run("restart", "n1", "--dir", dir.toString())).isEqualTo(Exit.REJECTED);
         assertThat(run("cut", "n1", "--dir", dir.toString())).isEqualTo(Exit.REJECTED);

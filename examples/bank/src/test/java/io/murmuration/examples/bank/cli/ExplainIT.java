@@ -38,7 +38,7 @@ class ExplainIT {
     private Path dir;
 
     @Test
-    void saysInWordsThatAllIsWellWhoIsFrozenAndWhyNobodyLeads() throws Exception {
+    void explainsAHealthyGroupAPausedNodeAndAMissingLeader() throws Exception {
         try (Fleet fleet = FleetFixture.open(dir, 3)) {
             FleetFixture.startAll(fleet);
             String leader = FleetFixture.leader(fleet);

@@ -66,7 +66,7 @@ class LoadCommandTest {
     }
 
     @Test
-    void rowsWhoseIdsWereUsedForOtherPaymentsAreNotCarriedOutAndTriedAgain() {
+    void rowsWithAnIdConflictCountAsNotAppliedAndAreRetried() {
         refusal = "idempotency-conflict";
 
         assertThat(load()).isEqualTo(Exit.REJECTED);
@@ -99,7 +99,7 @@ class LoadCommandTest {
     }
 
     @Test
-    void rowsThatTheBankRefusesAreDecided() {
+    void rowsThatTheBankRefusesAreNotRetried() {
         refusal = "insufficient-funds";
 
         assertThat(load()).isZero();
@@ -110,7 +110,7 @@ class LoadCommandTest {
     }
 
     @Test
-    void whatBeganADayAgoGoesOnOnlyIfAsked() throws Exception {
+    void resumesALoadOlderThanADayOnlyWithTheOutdatedOption() throws Exception {
         refusal = "idempotency-conflict";
         load();
         refusal = "";
@@ -136,7 +136,7 @@ class LoadCommandTest {
     }
 
     @Test
-    void stopsWhereTheOutcomeIsUnknownSoThatTheNextRunAsksInTime() throws Exception {
+    void stopsAtAnUnknownOutcomeSoThatTheNextRunRetriesInTime() throws Exception {
         Files.writeString(file, "p1,,a,1\np2,,a,1\np3,,a,1\np4,,a,1\np5,,a,1\np6,,a,1\n");
         refusal = "outcome-unknown";
         refusedWith = 504;

@@ -126,7 +126,7 @@ class ShardedBankTest {
         "/transfers?key=k, 400, account id",
         "/murmuration/groups/bank/views, 404, see /placement"
     })
-    void saysWhyARequestCannotWork(String path, int status, String detail) throws Exception {
+    void explainsWhyARequestIsRefused(String path, int status, String detail) throws Exception {
         Reply.Answered answer = send(Call.get(path));
 
         assertThat(answer.status()).isEqualTo(status);

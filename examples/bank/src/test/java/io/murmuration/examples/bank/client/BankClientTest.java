@@ -68,7 +68,7 @@ class BankClientTest {
     }
 
     @Test
-    void whatAProxySaysIsNoAnswerOfTheBank() throws Exception {
+    void retriesAfterAResponseThatComesFromAProxy() throws Exception {
         notOfTheBank.addAll(
                 List.of("<html>Not Found</html>", "{\"message\":\"Forbidden\"}", "", "<html>Log in</html>"));
         script.addAll(List.of(404, 403, 301, 200, 200));
@@ -81,7 +81,7 @@ class BankClientTest {
     }
 
     @Test
-    void isSureThatNothingHappenedIfEachTryWas() throws Exception {
+    void reportsNotAppliedIfNoAttemptWasApplied() throws Exception {
         for (int i = 0; i < 10_000; i++) {
             script.add(503);
         }
@@ -93,7 +93,7 @@ class BankClientTest {
     }
 
     @Test
-    void isNotSureAfterOneTryThatIsUnknown() throws Exception {
+    void reportsUnknownIfAnyAttemptHadAnUnknownOutcome() throws Exception {
         script.add(504);
         for (int i = 0; i < 1000; i++) {
             script.add(503);
@@ -121,7 +121,7 @@ class BankClientTest {
     }
 
     @Test
-    void givesANodeThatHangsItsShareAndNoMore() {
+    void sendsNoMoreRequestsToANodeThatHangs() {
         Targets targets = new Targets(List.of(url(), url(), url()), url -> false);
         int[] taken = new int[3];
         for (int i = 0; i < 30; i++) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class DemoTest {
     @Test
-    void refusesAFaultBehindTheLastPayment() {
+    void refusesAFaultAfterTheLastPayment() {
         assertThatCode(() -> Demo.requireUnderWay(99, 100)).doesNotThrowAnyException();
         assertThatThrownBy(() -> Demo.requireUnderWay(100, 100))
                 .isInstanceOf(FleetException.class)
@@ -27,7 +27,7 @@ class DemoTest {
     }
 
     @Test
-    void missesTheRefusalOfANodeThatLostItsDiskAndTakesPart() {
+    void detectsAWipedNodeThatParticipatesOrDoesNotReportItsRefusal() {
         assertThat(LostDisk.refusal("n3", view("waiting", 0, "It never votes under its old identity, and so on.")))
                 .isEmpty();
 

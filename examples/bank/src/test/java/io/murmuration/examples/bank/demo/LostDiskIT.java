@@ -49,7 +49,7 @@ class LostDiskIT {
     };
 
     @Test
-    void aNodeThatLostItsDiskVotesNowhereAndItsCallersLearnWhy(@TempDir Path dir) throws Exception {
+    void wipedNodeDoesNotVoteAndItsCallersLearnWhy(@TempDir Path dir) throws Exception {
         try (Fleet fleet = FleetFixture.open(dir, 3);
                 BankClient all = new BankClient(fleet.urls(), Duration.ofSeconds(2))) {
             FleetFixture.startAll(fleet);

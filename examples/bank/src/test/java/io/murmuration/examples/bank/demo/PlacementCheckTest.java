@@ -65,7 +65,7 @@ class PlacementCheckTest {
     }
 
     @Test
-    void aMoveIsUnderWayOnlyWhileItsTargetIsALearner() {
+    void moveCountsAsInProgressOnlyWhileItsTargetIsALearner() {
         Placement.Move move =
                 new Placement.Move("bank-0-of-4", Placement.MoveKind.REPLICA, "n3", "n5", Instant.EPOCH, null);
         List<NodeView> views = views(BALANCED);

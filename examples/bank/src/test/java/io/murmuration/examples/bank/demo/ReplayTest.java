@@ -23,7 +23,7 @@ class ReplayTest {
     private final Outcome withdrawal = accepted("p4", "b", null, 10, 8, "{'account':'b','balance':50}");
 
     @Test
-    void agreesWithAnswersThatFitByIndexInWhateverOrderTheyCame() {
+    void acceptsAnswersThatAreConsistentByIndexInAnyArrivalOrder() {
         Replay replay = Replay.of(ACCOUNTS, List.of(withdrawal, refused, deposit, transfer));
 
         assertThat(replay.problems()).isEmpty();

@@ -65,7 +65,7 @@ class ProcessRefTest {
     }
 
     @Test
-    void aFolderIsUsedByOneFleetAtATime(@TempDir Path dir) {
+    void directoryIsUsedByOneFleetAtATime(@TempDir Path dir) {
         JavaCommand none = JavaCommand.likeThisOne("no.such.Main");
         try (Fleet first = Fleet.open(dir, List.of(), none, line -> {})) {
             assertThat(first.nodes()).isEmpty();

@@ -73,7 +73,7 @@ class BankHttpTest {
     }
 
     @Test
-    void opensAnAccountAndSaysWhenItIsOpen() throws Exception {
+    void openingAnAccountReturns201AndThen200() throws Exception {
         check(put("/accounts/a"), 201, "{'account':'a','balance':0}");
         check(put("/accounts/a"), 200, "{'account':'a','balance':0}");
         check(get("/accounts/a"), 200, "{'account':'a','balance':0,'index':2}");
@@ -166,7 +166,7 @@ class BankHttpTest {
     }
 
     @Test
-    void aRefusalSaysWhatIsTrueAlsoWhenItIsRepeated() throws Exception {
+    void repeatedRefusalDescribesTheOriginalCause() throws Exception {
         post("/accounts/a/deposits", "{'amount':1}", "Idempotency-Key", "k");
         put("/accounts/a");
 
@@ -349,7 +349,7 @@ class BankHttpTest {
     }
 
     @Test
-    void whatIsNotThereIsAProblemToo() throws Exception {
+    void unknownPathOrMethodReturnsAProblemDocument() throws Exception {
         problem(get("/nothing"), 404, "no-such-resource");
         problem(get("/accounts/a/b/c"), 404, "no-such-resource");
         problem(post("/total", "{}"), 405, "method-not-allowed");

@@ -61,7 +61,7 @@ class BankServerTest {
 
     /** Pekko usually closes the connection at the deadline, and sends this response if it still can. */
     @Test
-    void whatIsUnderWayWhenTheNodeStopsIsNotCalledWithoutEffect() throws Exception {
+    void requestInFlightAtShutdownIsReportedAsOutcomeUnknown() throws Exception {
         HttpResponse stopped = BankServer.settings(system).getTerminationDeadlineExceededResponse();
 
         String body = ((HttpEntity.Strict) stopped.entity()).getData().utf8String();
@@ -92,7 +92,7 @@ class BankServerTest {
     }
 
     @Test
-    void aMachineThatIsStuckDoesNotSilenceTheEvents() throws Exception {
+    void eventStreamContinuesWhileTheMachineIsStalled() throws Exception {
         BankServer server = BankServer.bind(system, bank, "127.0.0.1", 0, () -> 0)
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS);

@@ -27,7 +27,7 @@ class LedgerSimulationTest {
     private static final long SEEDS = Long.getLong("murmuration.seeds", 50);
 
     @Test
-    void carriesOutATransferOnceHoweverOftenItIsAsked() {
+    void appliesATransferOnceHoweverOftenItIsRetried() {
         StateMachineTestKit.of(Ledger.machine())
                 .given(new Open("alice"), new Open("bob"), new Deposit("alice", 10, "p1"))
                 .when(new Transfer("alice", "bob", 7, "p2"))
@@ -45,7 +45,7 @@ class LedgerSimulationTest {
     }
 
     @Test
-    void remembersAPaymentForLongerWhereNobodyPays() {
+    void remembersAPaymentIdLongerWhileTheLedgerIsIdle() {
         StateMachineTestKit.of(Ledger.machine())
                 .given(new Open("alice"), new Deposit("alice", 10, "p1"))
                 .at(Duration.ofHours(25))

@@ -32,7 +32,7 @@ class LedgerTest {
     private Duration elapsed = Duration.ZERO;
 
     @Test
-    void opensAnAccountOnceAndSaysWhenItWasOpenAlready() {
+    void opensAnAccountOnceAndReportsIfItWasAlreadyOpen() {
         assertThat(reply(new Open("a"))).isEqualTo(new Opened("a", 0, true, 1));
         reply(new Deposit("a", 5, "p1"));
 
@@ -134,7 +134,7 @@ class LedgerTest {
     }
 
     @Test
-    void saysHowFarBackPaymentIdsAreRemembered() {
+    void reportsHowFarBackPaymentIdsAreRemembered() {
         open("a");
         reply(new Deposit("a", 1, "p1"));
         elapsed = Duration.ofSeconds(90);
@@ -187,7 +187,7 @@ class LedgerTest {
     }
 
     @Test
-    void commandsThatMakeNoSenseCannotBeMade() {
+    void invalidCommandsCannotBeConstructed() {
         assertThatThrownBy(() -> new Open("no spaces")).hasMessageContaining("no spaces");
         assertThatThrownBy(() -> new Deposit("a", 0, "p")).hasMessageContaining("positive");
         assertThatThrownBy(() -> new Withdraw("a", -1, "p")).hasMessageContaining("positive");

@@ -25,7 +25,7 @@ class PaymentMemoryTest {
     }
 
     @Test
-    void forgetsManyThatGrewOldTogetherAFewAtATime() {
+    void evictsManyExpiredPaymentsIncrementally() {
         PaymentMemory memory = PaymentMemory.empty(1000);
         for (int i = 1; i <= 100; i++) {
             memory = memory.with(payment("p" + i, i, 0));
@@ -45,7 +45,7 @@ class PaymentMemoryTest {
     }
 
     @Test
-    void theHeapOfANodeHoldsAllThatIsRemembered() throws Exception {
+    void nodeHeapFitsTwiceTheMaximumPaymentMemory() throws Exception {
         int sample = 50_000;
         long before = alive();
         PaymentMemory memory = PaymentMemory.empty(sample);

@@ -30,7 +30,7 @@ class LoadProgressTest {
     }
 
     @Test
-    void knowsWhatWasDecidedBefore() throws Exception {
+    void remembersTheRowsThatAnEarlierRunDecided() throws Exception {
         decide(file, "g1", 1, 17);
 
         try (LoadProgress again = LoadProgress.open(dir, file, "g1")) {
@@ -42,7 +42,7 @@ class LoadProgressTest {
     }
 
     @Test
-    void beginsAnewForAnotherGroupAndForOtherContents() throws Exception {
+    void startsOverForAnotherGroupOrAChangedFile() throws Exception {
         decide(file, "g1", 1);
 
         try (LoadProgress other = LoadProgress.open(dir, file, "g2")) {
@@ -66,7 +66,7 @@ class LoadProgressTest {
     }
 
     @Test
-    void forgetsHalfALineForGood() throws Exception {
+    void discardsATornLastLine() throws Exception {
         decide(file, "g1", 1);
         Path kept;
         try (Stream<Path> files = Files.list(dir)) {
@@ -87,7 +87,7 @@ class LoadProgressTest {
     }
 
     @Test
-    void writesNothingBehindHalfALine() throws Exception {
+    void writesNothingAfterAPartialLine() throws Exception {
         ByteArrayOutputStream disk = new ByteArrayOutputStream();
         OutputStream fullForAMoment = new OutputStream() {
             private boolean failed;
@@ -117,7 +117,7 @@ class LoadProgressTest {
     }
 
     @Test
-    void keepsWhatTwoLoadsDecideAtOneTime() throws Exception {
+    void keepsTheProgressOfTwoConcurrentLoads() throws Exception {
         try (LoadProgress first = LoadProgress.open(dir, file, "g1");
                 LoadProgress second = LoadProgress.open(dir, file, "g1")) {
             second.decided(1);

@@ -37,7 +37,7 @@ class RowTest {
                 "p1,a,b,ten | positive",
                 "p1,a,b,9223372036854775808 | positive"
             })
-    void saysWhatIsWrongWithALine(String line, String why) {
+    void reportsWhatIsWrongWithALine(String line, String why) {
         assertThat(Row.parse(7, line)).isInstanceOfSatisfying(Row.Bad.class, bad -> {
             assertThat(bad.line()).isEqualTo(7);
             assertThat(bad.why()).contains(why);

@@ -1,0 +1,94 @@
+package io.murmuration.tool.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@link StopRule} needs of one node's statuses and explanations. Nodes of 0.2.0 supply all but the expiry.
+ *
+ * @param chainExpired whether the node would refuse to start with its certificate chain
+ */
+record NodeReport(String node, boolean chainExpired, List<ReplicaReport> replicas) {
+    /** The kinds of finding which say that the node they are about has not stored and applied the log. */
+    private static final Set<String> BEHIND =
+            Set.of("REPLICA_DOWN", "NOT_A_MEMBER", "STALLED", "NOT_APPLIED", "MEMBER_BEHIND", "FORKED", "OTHER_GROUP");
+
+    /**
+     * One replica's view of its group.
+     *
+     * @param id the group's id, or empty if the replica does not know it
+     * @param troubled whether the status gives a reason why the replica does not count toward the quorum
+     * @param voters during a joint configuration, those of both halves
+     * @param changing whether this is a leader with a membership change in progress
+     * @param behind the nodes that it reports as silent, stalled or lagging; only a leader reports others than itself
+     */
+    record ReplicaReport(
+            String group,
+            String id,
+            String node,
+            String role,
+            long term,
+            @Nullable String leader,
+            boolean troubled,
+            boolean moving,
+            List<String> voters,
+            List<String> outgoing,
+            List<String> learners,
+            boolean changing,
+            Set<String> behind) {
+
+        boolean names(String member) {
+            return voters.contains(member) || learners.contains(member);
+        }
+    }
+
+    /** Combines the responses of {@code /groups} and {@code /explain}. */
+    static NodeReport of(JsonNode statuses, JsonNode explanations) {
+        String node = statuses.path("node").asText();
+        Map<String, Set<String>> behind = new HashMap<>();
+        for (JsonNode explanation : explanations.path("groups")) {
+            behind.put(
+                    explanation.path("group").asText(),
+                    explanation
+                            .path("findings")
+                            .valueStream()
+                            .filter(finding ->
+                                    BEHIND.contains(finding.path("kind").asText()))
+                            .map(finding -> finding.path("about").asText())
+                            .collect(Collectors.toSet()));
+        }
+        // A replica without an explanation has stopped between the two requests.
+        List<ReplicaReport> replicas = statuses.path("groups")
+                .valueStream()
+                .map(status -> replica(
+                        node, status, behind.getOrDefault(status.path("group").asText(), Set.of(node))))
+                .toList();
+        return new NodeReport(node, explanations.path("chainExpired").asBoolean(), replicas);
+    }
+
+    private static ReplicaReport replica(String node, JsonNode status, Set<String> behind) {
+        return new ReplicaReport(
+                status.path("group").asText(),
+                status.path("groupId").asText(),
+                node,
+                status.path("role").asText(),
+                status.path("term").asLong(),
+                status.path("leader").textValue(),
+                status.path("why").isTextual(),
+                status.path("moving").asBoolean(),
+                texts(status.path("members")),
+                texts(status.path("outgoing")),
+                texts(status.path("learners")),
+                status.path("change").isTextual(),
+                behind);
+    }
+
+    private static List<String> texts(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
+    }
+}

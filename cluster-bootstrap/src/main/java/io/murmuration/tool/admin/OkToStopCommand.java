@@ -1,0 +1,241 @@
+package io.murmuration.tool.admin;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.tool.admin.StopRule.Blocker;
+import io.murmuration.tool.admin.StopRule.Reason;
+import io.murmuration.tool.admin.StopRule.Survey;
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.client.MemberDiscovery;
+import io.murmuration.tool.client.NodeClient;
+import io.murmuration.tool.client.RemoteCommand;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code murmuration ok-to-stop} command. It collects the reports that {@link StopRule} judges. */
+@Command(
+        name = "ok-to-stop",
+        description = "Exits with 0 if every group of a node keeps a caught-up majority without it, or gets nothing"
+                + " from it now. Otherwise exits with 1, and names the groups. List every node in --url, or add"
+                + " --discover. It changes and reserves nothing, so stop one node at a time.",
+        footerHeading = "%nExample:%n",
+        footer = "  murmuration ok-to-stop n2 --wait --discover --url http://10.0.0.1:7626")
+public final class OkToStopCommand extends RemoteCommand {
+    private static final Duration RETRY = Duration.ofMillis(500);
+
+    /** Older reports are fetched again before they are judged. */
+    private static final Duration REPORT_AGE_MAX = Duration.ofSeconds(3);
+
+    /** An election takes one or two election timeouts, and a few more after split votes. */
+    private static final int ELECTION_TIMEOUTS = 10;
+
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
+    private String node = "";
+
+    @Option(names = "--wait", description = "Wait until the node can stop, by default for up to 5m.")
+    private boolean wait;
+
+    /** The time at which each group that is electing was first seen so. */
+    private final Map<String, Duration> electingSince = new HashMap<>();
+
+    private @Nullable Duration electionTime;
+
+    /** Has either a report or a failure. */
+    private record Answer(
+            NodeClient client,
+            @Nullable NodeReport report,
+            @Nullable CommandException failure) {}
+
+    @Override
+    protected Duration defaultTimeout() {
+        return Duration.ofMinutes(wait ? 5 : 2);
+    }
+
+    @Override
+    public Integer call() {
+        if (group().isPresent()) {
+            throw CommandException.unusable("A stop affects all groups of a node. Leave out --group.");
+        }
+        while (true) {
+            try {
+                List<Answer> answers = askAll();
+                List<Blocker> blockers = judge(answers);
+                // Only time tells an election from a lost quorum, so that is awaited even without --wait.
+                boolean retry = wait || blockers.stream().allMatch(blocker -> blocker.reason() == Reason.ELECTING);
+                if (blockers.isEmpty() || !retry || isLate()) {
+                    return finish(answers, blockers);
+                }
+                progress("Waiting: " + describe(blockers.get(0)));
+            } catch (CommandException failure) {
+                if (isFinal(failure) || failure.exitCode() == ExitCodes.UNUSABLE || !wait || isLate()) {
+                    throw failure;
+                }
+                electingSince.clear();
+                progress("Waiting: " + failure.getMessage());
+            }
+            pause(RETRY);
+        }
+    }
+
+    private boolean isLate() {
+        return elapsed().plus(RETRY).compareTo(timeout()) >= 0;
+    }
+
+    private List<Answer> askAll() {
+        List<NodeClient> clients = connection.open();
+        Duration began = elapsed();
+        List<Answer> answers = new ArrayList<>(ask(clients));
+        if (connection.discovers()) {
+            answers.addAll(ask(furtherMembers(answers)));
+        }
+        if (elapsed().minus(began).compareTo(REPORT_AGE_MAX) > 0) {
+            List<Answer> old =
+                    answers.stream().filter(answer -> answer.report() != null).toList();
+            answers.removeAll(old);
+            answers.addAll(ask(old.stream().map(Answer::client).toList()));
+        }
+        List<CommandException> failures = failures(answers);
+        for (CommandException failure : failures) {
+            if (isFinal(failure)) {
+                throw failure;
+            }
+        }
+        if (failures.size() == answers.size()) {
+            throw combined(failures);
+        }
+        return answers;
+    }
+
+    /** The node may have groups that the first one does not know. A member that stays unknown does not count. */
+    private List<NodeClient> furtherMembers(List<Answer> answers) {
+        NodeClient own = clientOfNode(answers);
+        Set<String> asked =
+                answers.stream().map(answer -> answer.client().url()).collect(Collectors.toSet());
+        try {
+            return own == null
+                    ? List.of()
+                    : MemberDiscovery.from(own).stream()
+                            .filter(client -> !asked.contains(client.url()))
+                            .toList();
+        } catch (CommandException olderOrStopping) {
+            return List.of();
+        }
+    }
+
+    private @Nullable NodeClient clientOfNode(List<Answer> answers) {
+        for (Answer answer : answers) {
+            NodeReport report = answer.report();
+            if (report != null && report.node().equals(node)) {
+                return answer.client();
+            }
+        }
+        return null;
+    }
+
+    /** Asks all at once, so that the reports describe about the same moment. */
+    private List<Answer> ask(List<NodeClient> clients) {
+        List<CompletableFuture<Answer>> answers = clients.stream()
+                .map(client -> CompletableFuture.supplyAsync(() -> answer(client), task -> new Thread(task).start()))
+                .toList();
+        return answers.stream().map(CompletableFuture::join).toList();
+    }
+
+    private Answer answer(NodeClient client) {
+        try {
+            ObjectNode statuses = report(client, false, statusTimeout());
+            return new Answer(client, NodeReport.of(statuses, report(client, true, statusTimeout())), null);
+        } catch (CommandException failure) {
+            return new Answer(client, null, failure);
+        }
+    }
+
+    private static List<CommandException> failures(List<Answer> answers) {
+        return answers.stream()
+                .flatMap(answer -> Stream.ofNullable(answer.failure()))
+                .toList();
+    }
+
+    private List<Blocker> judge(List<Answer> answers) {
+        List<CommandException> failures = failures(answers);
+        int closed = (int) failures.stream().filter(NodeClient::couldNotConnect).count();
+        List<NodeReport> reports = answers.stream()
+                .flatMap(answer -> Stream.ofNullable(answer.report()))
+                .toList();
+        Survey survey = new Survey(reports, closed, failures.size() - closed);
+        if (!survey.names().contains(node)) {
+            // A node that has just started names no members yet.
+            boolean complete = failures.isEmpty();
+            throw new CommandException(
+                    complete ? ExitCodes.UNUSABLE : ExitCodes.PROBLEM,
+                    "unknown_node",
+                    "No node that answered is named \"" + node + "\" or has such a member; they know "
+                            + String.join(", ", survey.names()) + ". Check the name, and list every node in --url."
+                            + (complete ? "" : " " + combined(failures).getMessage()));
+        }
+        Set<String> electing = StopRule.blockers(node, survey, Set.of()).stream()
+                .filter(blocker -> blocker.reason() == Reason.ELECTING)
+                .flatMap(blocker -> Stream.ofNullable(blocker.group()))
+                .collect(Collectors.toSet());
+        return StopRule.blockers(node, survey, leaderless(electing, clientOfNode(answers)));
+    }
+
+    /** Those of the groups that have been electing in every round, for longer than an election takes. */
+    private Set<String> leaderless(Set<String> electing, @Nullable NodeClient own) {
+        Duration now = elapsed();
+        electingSince.keySet().retainAll(electing);
+        electing.forEach(group -> electingSince.putIfAbsent(group, now));
+        if (electing.isEmpty() || own == null) {
+            return Set.of();
+        }
+        if (electionTime == null) {
+            ObjectNode view = own.get("groups/" + electing.iterator().next() + "/view", statusTimeout());
+            electionTime = Duration.ofMillis(view.path("electionTimeoutMillis").asLong(1_000) * ELECTION_TIMEOUTS);
+        }
+        Duration latest = now.minus(electionTime);
+        return electingSince.entrySet().stream()
+                .filter(since -> since.getValue().compareTo(latest) <= 0)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    private int finish(List<Answer> answers, List<Blocker> blockers) {
+        ObjectNode json = Output.object().put("node", node).put("ok", blockers.isEmpty());
+        output.line(blockers.isEmpty() ? "%s can stop." : "%s must not stop now.", node);
+        ArrayNode reasons = json.putArray("blockers");
+        for (Blocker blocker : blockers) {
+            output.line("%s", describe(blocker));
+            reasons.addObject()
+                    .put("group", blocker.group())
+                    .put("reason", blocker.reason().name().toLowerCase(Locale.ROOT))
+                    .put("sentence", blocker.sentence());
+        }
+        ArrayNode unanswered = json.putArray("unanswered");
+        for (Answer answer : answers) {
+            CommandException failure = answer.failure();
+            if (failure != null) {
+                output.line("%s", String.valueOf(failure.getMessage()));
+                unanswered.addObject().put("url", answer.client().url()).put("error", failure.getMessage());
+            }
+        }
+        output.document(json);
+        return blockers.isEmpty() ? ExitCodes.FINE : ExitCodes.PROBLEM;
+    }
+
+    private static String describe(Blocker blocker) {
+        return (blocker.group() == null ? "" : "Group " + blocker.group() + ": ") + blocker.sentence();
+    }
+}

@@ -1,0 +1,32 @@
+package io.murmuration.tool.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.client.RemoteCommand;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** The {@code murmuration reseed} command. */
+@Command(
+        name = "reseed",
+        description = "Replaces one node's state with another member's, and waits until the replica is healthy. The"
+                + " default timeout is 10m.")
+public final class ReseedCommand extends RemoteCommand {
+    @Override
+    protected Duration defaultTimeout() {
+        return Duration.ofMinutes(10);
+    }
+
+    @Override
+    public Integer call() {
+        Target target = locate(List.of(onlyNode()));
+        ObjectNode result = change(target.node(), target.path("reseed"), Output.object());
+        output.line(
+                "%s has another member's state of group %s. Check it with \"murmuration verify\".",
+                result.path("node").asText(), target.group());
+        output.document(result);
+        return ExitCodes.FINE;
+    }
+}

@@ -1,0 +1,273 @@
+package io.murmuration.tool.admin;
+
+import io.murmuration.tool.admin.NodeReport.ReplicaReport;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node can stop: each of its groups must keep a caught-up majority without it, or get nothing from it
+ * now. What the reports do not show counts against the stop. A pure function of one {@link Survey}.
+ */
+final class StopRule {
+    /** The roles of a replica that neither votes nor stores entries. */
+    private static final Set<String> IDLE_ROLES =
+            Set.of("recovering", "founding", "waiting", "stopped", "forked", "duplicate", "superseded");
+
+    /**
+     * One round of requests.
+     *
+     * @param reports those of the nodes that answered
+     * @param closed the number of URLs at which nothing listens
+     * @param unclear the number of URLs that failed otherwise, as by a timeout, and so may have a running node
+     */
+    record Survey(List<NodeReport> reports, int closed, int unclear) {
+        /** The nodes that answered, and the members of their groups. */
+        Set<String> names() {
+            Set<String> names = new TreeSet<>();
+            for (NodeReport report : reports) {
+                names.add(report.node());
+                report.replicas().forEach(replica -> names.addAll(replica.voters()));
+                report.replicas().forEach(replica -> names.addAll(replica.learners()));
+            }
+            return names;
+        }
+    }
+
+    /** The names are part of the JSON output. */
+    enum Reason {
+        NO_MAJORITY,
+        MEMBERS_CHANGING,
+        /** The node's replica knows no leader. That ends with an election, or shows that the replica is not needed. */
+        ELECTING,
+        NO_ANSWER,
+        CERTIFICATE_EXPIRED
+    }
+
+    /** One reason against the stop. Without a group, it concerns the node. */
+    record Blocker(@Nullable String group, Reason reason, String sentence) {}
+
+    private final String node;
+    private final Survey survey;
+    private final Set<String> leaderless;
+    private final Map<String, NodeReport> reports = new TreeMap<>();
+
+    private StopRule(String node, Survey survey, Set<String> leaderless) {
+        this.node = node;
+        this.survey = survey;
+        this.leaderless = leaderless;
+        survey.reports().forEach(report -> reports.putIfAbsent(report.node(), report));
+    }
+
+    /**
+     * Returns the reasons against stopping a node; none if it is safe.
+     *
+     * @param leaderless the groups that have been {@link Reason#ELECTING} for longer than an election takes
+     */
+    static List<Blocker> blockers(String node, Survey survey, Set<String> leaderless) {
+        return new StopRule(node, survey, leaderless).blockers();
+    }
+
+    private List<Blocker> blockers() {
+        NodeReport own = reports.get(node);
+        if (own == null && survey.closed() + survey.unclear() == 0) {
+            return List.of(new Blocker(
+                    null,
+                    Reason.NO_ANSWER,
+                    node + " was not asked, so its groups are unknown. List every node in --url, or add --discover."));
+        }
+        List<Blocker> blockers = new ArrayList<>();
+        if (own != null && own.chainExpired()) {
+            blockers.add(new Blocker(
+                    null,
+                    Reason.CERTIFICATE_EXPIRED,
+                    "The TLS certificate chain of " + node + " has expired, so it would not start again. Renew its"
+                            + " files first; \"murmuration explain\" names the certificate."));
+        }
+        Map<String, List<ReplicaReport>> groups = reports.values().stream()
+                .flatMap(report -> report.replicas().stream())
+                .filter(replica -> !IDLE_ROLES.contains(replica.role()))
+                .collect(Collectors.groupingBy(ReplicaReport::group, TreeMap::new, Collectors.toList()));
+        groups.forEach((name, replicas) -> histories(replicas)
+                .map(history -> new GroupState(name, history).blocker())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .ifPresent(blockers::add));
+        return blockers;
+    }
+
+    /** Separates groups that share a name. A stalled replica may not know its id, and then belongs to each. */
+    private static Stream<List<ReplicaReport>> histories(List<ReplicaReport> replicas) {
+        List<String> ids = replicas.stream()
+                .map(ReplicaReport::id)
+                .filter(id -> !id.isEmpty())
+                .distinct()
+                .toList();
+        return ids.isEmpty()
+                ? Stream.of(replicas)
+                : ids.stream()
+                        .map(id -> replicas.stream()
+                                .filter(replica ->
+                                        replica.id().isEmpty() || replica.id().equals(id))
+                                .toList());
+    }
+
+    private static String list(Collection<String> names) {
+        return String.join(", ", names);
+    }
+
+    /** The running replicas of one group, on the nodes that answered. */
+    private final class GroupState {
+        private final String group;
+        private final Map<String, ReplicaReport> replicas = new TreeMap<>();
+
+        /** Null also if a replica knows a leader of a later term, because this one's view is then stale. */
+        private final @Nullable ReplicaReport leader;
+
+        GroupState(String group, List<ReplicaReport> running) {
+            this.group = group;
+            running.forEach(replica -> replicas.put(replica.node(), replica));
+            this.leader = running.stream()
+                    .filter(replica -> replica.leader() != null)
+                    .max(Comparator.comparingLong(ReplicaReport::term))
+                    .map(newest -> replicas.get(newest.leader()))
+                    .filter(replica -> replica.role().equals("leader"))
+                    .filter(replica -> running.stream()
+                            .noneMatch(other -> other.leader() != null && other.term() > replica.term()))
+                    .orElse(null);
+        }
+
+        @Nullable
+        Blocker blocker() {
+            return reports.containsKey(node) ? ifRunning() : ifSilent();
+        }
+
+        private @Nullable Blocker ifRunning() {
+            ReplicaReport own = replicas.get(node);
+            if (own == null
+                    || (leader != null && !leader.names(node) && !leader.node().equals(node))) {
+                return null;
+            }
+            Blocker blocker = leader == null ? withoutLeader() : withLeader(leader);
+            if (blocker == null || own.leader() != null || isInContact()) {
+                return blocker;
+            }
+            return leaderless.contains(group)
+                    ? null
+                    : blocked(Reason.ELECTING, node + " knows no leader, and an election may need its vote.");
+        }
+
+        /** The other nodes must confirm that the node is down, because only this command may be cut off from it. */
+        private @Nullable Blocker ifSilent() {
+            Set<String> voters = new TreeSet<>();
+            (leader == null ? replicas.values() : List.of(leader)).forEach(each -> voters.addAll(each.voters()));
+            if (isInContact()) {
+                return blocked(
+                        Reason.NO_ANSWER,
+                        node + " does not answer, but the group was just in contact with it. If it is running, check"
+                                + " its URL and its certificate.");
+            }
+            List<String> silent =
+                    voters.stream().filter(voter -> !reports.containsKey(voter)).toList();
+            if (!voters.contains(node) || (survey.unclear() == 0 && survey.closed() >= silent.size())) {
+                return null;
+            } else if (leader != null) {
+                return majority(leader);
+            } else if (knownLeaders().isEmpty() && silent.size() <= voters.size() / 2) {
+                return null;
+            }
+            return blocked(
+                    Reason.NO_ANSWER,
+                    "No answer from " + list(silent) + ", which may be running and form the majority. List every node"
+                            + " in --url, and check the connections.");
+        }
+
+        private boolean isInContact() {
+            return leader == null
+                    ? knownLeaders().contains(node)
+                    : leader.voters().contains(node) && !leader.behind().contains(node);
+        }
+
+        private Set<String> knownLeaders() {
+            return replicas.values().stream()
+                    .flatMap(replica -> Stream.ofNullable(replica.leader()))
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+
+        private Blocker withoutLeader() {
+            return blocked(
+                    Reason.NO_ANSWER,
+                    "No node answers as the leader, which alone knows who is caught up; the replicas follow "
+                            + list(knownLeaders()) + ". List every node in --url, or add --discover.");
+        }
+
+        /**
+         * A status does not tell which voters a change will leave, and a learner may be a voter a moment later. So no
+         * member may stop during a change, which also keeps both majorities of a joint configuration (§6).
+         */
+        private @Nullable Blocker withLeader(ReplicaReport leading) {
+            if (leading.changing() || !leading.outgoing().isEmpty()) {
+                return blocked(Reason.MEMBERS_CHANGING, "Its members are changing. Wait until the change has ended.");
+            }
+            return leading.learners().contains(node) && !leading.voters().contains(node) ? null : majority(leading);
+        }
+
+        private @Nullable Blocker majority(ReplicaReport leading) {
+            Blocker blocker = majority(leading, leading.voters());
+            return blocker != null || leading.outgoing().isEmpty() ? blocker : majority(leading, leading.outgoing());
+        }
+
+        private @Nullable Blocker majority(ReplicaReport leading, List<String> voters) {
+            List<String> others =
+                    voters.stream().filter(voter -> !voter.equals(node)).toList();
+            List<String> faults = others.stream()
+                    .flatMap(voter -> Stream.ofNullable(fault(leading, voter)).map(fault -> voter + " " + fault))
+                    .toList();
+            int needed = voters.size() / 2 + 1;
+            if (others.size() - faults.size() >= needed) {
+                return null;
+            }
+            return blocked(
+                    Reason.NO_MAJORITY,
+                    "It needs " + needed + " of the voters " + list(voters) + ", and would keep "
+                            + (others.size() - faults.size())
+                            + (others.size() < needed
+                                    ? ". Grow it to three voters, or accept an outage."
+                                    : ": " + list(faults) + "."));
+        }
+
+        /** Why a voter does not count, or null. Both the voter and the leader must find it caught up. */
+        private @Nullable String fault(ReplicaReport leading, String voter) {
+            NodeReport report = reports.get(voter);
+            ReplicaReport replica = replicas.get(voter);
+            if (report == null) {
+                return "does not answer or was not asked";
+            } else if (report.chainExpired()) {
+                return "has an expired certificate chain";
+            } else if (replica == null) {
+                return "has no running replica of this group";
+            } else if (replica.term() != leading.term() || !leading.node().equals(replica.leader())) {
+                return "does not follow the leader " + leading.node();
+            } else if (replica.moving()) {
+                return "has a replica that is moving";
+            }
+            boolean behind = replica.troubled()
+                    || replica.behind().contains(voter)
+                    || leading.behind().contains(voter);
+            return behind ? "is stalled or not caught up" : null;
+        }
+
+        private Blocker blocked(Reason reason, String sentence) {
+            return new Blocker(group, reason, sentence);
+        }
+    }
+}

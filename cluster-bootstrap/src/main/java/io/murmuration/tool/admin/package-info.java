@@ -1,0 +1,5 @@
+/** The commands that inspect and administer running nodes. Internal. */
+@NullMarked
+package io.murmuration.tool.admin;
+
+import org.jspecify.annotations.NullMarked;

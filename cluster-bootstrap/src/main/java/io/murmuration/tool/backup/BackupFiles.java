@@ -1,0 +1,95 @@
+package io.murmuration.tool.backup;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.Backup;
+import io.murmuration.BackupInfo;
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.client.NodeClient;
+import io.murmuration.tool.client.RemoteCommand;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** Downloads backup files, and makes them durable. */
+final class BackupFiles {
+    private BackupFiles() {}
+
+    /**
+     * Downloads a backup into an empty file, verifies it and fsyncs it.
+     *
+     * @param taken the node's response to the request for the backup
+     * @throws IOException if the local disk is at fault
+     */
+    static BackupInfo download(
+            RemoteCommand.Target source, ObjectNode taken, Path file, Duration timeout, LongConsumer progress)
+            throws IOException {
+        long bytes = taken.path("bytes").asLong();
+        try {
+            source.node()
+                    .download("backups/" + RemoteCommand.id(source.node(), taken, "backup"), file, timeout, progress);
+        } catch (CommandException failure) {
+            if (Files.getFileStore(file).getUsableSpace() < bytes - Files.size(file)) {
+                throw new IOException("it has " + bytes + " bytes, and the disk is too full", failure);
+            }
+            throw failure;
+        }
+        BackupInfo info;
+        try {
+            info = Backup.check(file);
+            if (!info.group().equals(source.group())
+                    || info.index() != taken.path("index").asLong()) {
+                throw new IOException("It is not the backup that was requested.");
+            }
+        } catch (IOException corrupt) {
+            throw new CommandException(
+                    ExitCodes.PROBLEM, "corrupt", "The download is not a valid backup. " + corrupt.getMessage());
+        }
+        force(file);
+        return info;
+    }
+
+    /** Tells a node that these backups of it are durable, for its metric. A failure leaves them valid. */
+    static void reportStored(NodeClient node, List<BackupInfo> backups, Output output) {
+        for (BackupInfo info : backups) {
+            try {
+                node.post(
+                        "groups/" + info.group() + "/backup/stored",
+                        Output.object().put("taken", info.taken().toString()),
+                        RemoteCommand.STATUS_TIMEOUT);
+            } catch (CommandException failure) {
+                // An older release has no such metric, and neither has a replica that has moved away.
+                if (!List.of("unknown_route", "unknown_group").contains(failure.code())) {
+                    output.progress("Warning: the backup is complete, but its age is missing from the metrics. "
+                            + failure.getMessage());
+                    return;
+                }
+            }
+        }
+    }
+
+    static void force(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+    }
+
+    /** Windows cannot open a directory. */
+    static void forceDirectory(Path directory) throws IOException {
+        if (isPosix(directory)) {
+            try (FileChannel channel = FileChannel.open(directory)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+}

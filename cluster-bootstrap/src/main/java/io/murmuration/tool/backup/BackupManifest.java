@@ -1,0 +1,134 @@
+package io.murmuration.tool.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.BackupInfo;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.client.RemoteCommand;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Lists the files that form one backup of a sharded service. Its JSON is a stored format.
+ *
+ * @param id identifies the backup, and names the subdirectory with its files
+ * @param groups the backup of each shard by number, and then that of the placement group
+ */
+public record BackupManifest(UUID id, String service, int replicationFactor, List<BackupInfo> groups) {
+    public static final String FILE = "manifest.json";
+    public static final String FILES_PREFIX = "backup-";
+
+    private static final int FORMAT = 1;
+    private static final int BYTES_MAX = 16 << 20;
+
+    /** The names of a service's groups, in the order of {@link #groups}. */
+    static List<String> groupNames(String service, int shards) {
+        return Stream.concat(
+                        IntStream.range(0, shards).mapToObj(shard -> service + "-" + shard + "-of-" + shards),
+                        Stream.of(service + "-placement"))
+                .toList();
+    }
+
+    public static Path file(Path directory, UUID id, String group) {
+        return directory.resolve(FILES_PREFIX + id).resolve(group + ".backup");
+    }
+
+    public int shards() {
+        return groups.size() - 1;
+    }
+
+    long bytes() {
+        return groups.stream().mapToLong(BackupInfo::bytes).sum();
+    }
+
+    /** When the first shard was backed up. */
+    public Instant taken() {
+        return groups.subList(0, shards()).stream()
+                .map(BackupInfo::taken)
+                .min(Instant::compareTo)
+                .orElseThrow();
+    }
+
+    public ObjectNode json() {
+        ObjectNode json = Output.object()
+                .put("format", FORMAT)
+                .put("backup", id.toString())
+                .put("service", service)
+                .put("shards", shards())
+                .put("replicationFactor", replicationFactor);
+        ArrayNode array = json.putArray("groups");
+        groups.forEach(info -> array.addObject()
+                .put("group", info.group())
+                .put("groupId", info.groupId())
+                .put("index", info.index())
+                .put("taken", info.taken().toString())
+                .put("bytes", info.bytes()));
+        return json;
+    }
+
+    /** Fails with a message for the operator. */
+    public static BackupManifest read(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
+        if (!Files.isRegularFile(file)) {
+            throw new IOException(directory + " is a directory without " + FILE + ", so it is not a complete backup of"
+                    + " a sharded service. Name the directory that was given to --out, or a backup file.");
+        }
+        if (!Files.isReadable(file)) {
+            throw new IOException("This user may not read " + file + ".");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return parse(file, new ObjectMapper().readTree(in.readNBytes(BYTES_MAX)));
+        } catch (JsonProcessingException | DateTimeParseException | IllegalArgumentException malformed) {
+            throw invalid(file, "it is truncated or malformed");
+        }
+    }
+
+    private static BackupManifest parse(Path file, JsonNode json) throws IOException {
+        if (json.path("format").asInt() > FORMAT) {
+            throw new IOException(
+                    file + " has format version " + json.path("format").asInt() + ", but this build" + " reads version "
+                            + FORMAT + ". Use the build that wrote it, or a later one.");
+        }
+        String service = json.path("service").asText();
+        int shards = json.path("shards").asInt();
+        int factor = json.path("replicationFactor").asInt();
+        if (json.path("format").asInt() != FORMAT
+                || !RemoteCommand.isGroupName(service)
+                || shards < 1
+                || shards > ShardedGroup.SHARDS_MAX
+                || factor < 1
+                || factor > ShardedGroup.REPLICAS_MAX) {
+            throw invalid(file, "its format, service, shard count or replication factor is missing or out of range");
+        }
+        List<BackupInfo> groups = new ArrayList<>();
+        for (JsonNode group : json.path("groups")) {
+            groups.add(new BackupInfo(
+                    group.path("group").asText(),
+                    group.path("groupId").asText(),
+                    group.path("index").asLong(),
+                    Instant.parse(group.path("taken").asText()),
+                    group.path("bytes").asLong()));
+        }
+        if (!groups.stream().map(BackupInfo::group).toList().equals(groupNames(service, shards))) {
+            throw invalid(file, "it does not list the " + shards + " shards and the placement group of " + service);
+        }
+        return new BackupManifest(UUID.fromString(json.path("backup").asText()), service, factor, List.copyOf(groups));
+    }
+
+    private static IOException invalid(Path file, String why) {
+        return new IOException(file + " is not a valid manifest: " + why + ". Copy it again, or use another backup.");
+    }
+}

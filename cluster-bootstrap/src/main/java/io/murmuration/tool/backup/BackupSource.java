@@ -1,0 +1,111 @@
+package io.murmuration.tool.backup;
+
+import io.murmuration.BackupInfo;
+import io.murmuration.actor.StoredForms;
+import io.murmuration.actor.StoredForms.SnapshotHead;
+import io.murmuration.actor.format.BackupFormat;
+import io.murmuration.core.model.Codec.CodecException;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Predecessors;
+import io.murmuration.core.model.RestorePoint;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+
+/**
+ * A backup file whose checksums have been verified.
+ *
+ * @param head the header of its snapshot
+ * @param snapshotBytes the size of its snapshot
+ */
+public record BackupSource(Path file, BackupInfo info, SnapshotHead head, long snapshotBytes) {
+    /** Reads the whole file. */
+    public static BackupSource check(Path file) throws IOException {
+        if (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
+            throw new IOException(file + " is not a regular file. A backup is read twice, so save it to a file first.");
+        }
+        Beginning snapshot = new Beginning();
+        BackupInfo info = BackupFormat.read(file, snapshot);
+        try {
+            SnapshotHead head = StoredForms.snapshotHead(ByteBuffer.wrap(snapshot.kept.toByteArray()));
+            return new BackupSource(file, info, head, snapshot.bytes);
+        } catch (CodecException e) {
+            throw new IOException(file + " cannot be restored by this build: " + e.getMessage(), e);
+        }
+    }
+
+    /** Reads one file of a sharded service's backup, which must be the one that the manifest lists. */
+    public static BackupSource checkListed(Path directory, BackupManifest manifest, BackupInfo listed)
+            throws IOException {
+        BackupSource backup = check(BackupManifest.file(directory, manifest.id(), listed.group()));
+        if (!backup.info().equals(listed)) {
+            throw new IOException(backup.file() + " does not belong here: it holds " + describe(backup.info())
+                    + ", but the manifest lists " + describe(listed) + ". Copy the whole directory again.");
+        }
+        return backup;
+    }
+
+    static String describe(BackupInfo info) {
+        return String.format(
+                Locale.ROOT,
+                "group %s (%s) at index %,d, taken %s, %,d bytes",
+                info.group(),
+                info.groupId(),
+                info.index(),
+                info.taken(),
+                info.bytes());
+    }
+
+    /**
+     * The start of the new group, which is equal on all nodes that restore this file with the same options.
+     *
+     * @param layout what else the members must agree on; empty for a group that is not part of a sharded service
+     */
+    public RestorePoint restorePoint(List<String> members, AdvanceOption advance, String layout) {
+        EntryId last = advance.after(head.last().index(), head.last().term());
+        String facts = String.join(
+                " ",
+                info.groupId(),
+                head.last().toString(),
+                last.toString(),
+                Long.toString(info.taken().toEpochMilli()),
+                String.join(",", members.stream().sorted().toList()));
+        long origin = UUID.nameUUIDFromBytes((facts + layout).getBytes(StandardCharsets.UTF_8))
+                .getMostSignificantBits();
+        return new RestorePoint(
+                origin, last, members, head.members().featureLevel(), Predecessors.restoredFrom(head.group()));
+    }
+
+    /** Reads and verifies the file again. */
+    public void copySnapshot(OutputStream out) throws IOException {
+        if (!BackupFormat.read(file, out).equals(info)) {
+            throw new IOException(file + " was replaced during the restore.");
+        }
+    }
+
+    /** Counts a snapshot's bytes, and keeps enough of them for its header. */
+    private static final class Beginning extends OutputStream {
+        private static final int KEPT_BYTES = 256 << 10;
+
+        private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+        private long bytes;
+
+        @Override
+        public void write(int octet) {
+            write(new byte[] {(byte) octet}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] from, int offset, int length) {
+            kept.write(from, offset, Math.min(length, KEPT_BYTES - kept.size()));
+            bytes += length;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.murmuration.tool.backup;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.BackupInfo;
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.cli.Output;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The {@code murmuration check-backup} command. */
+@Command(
+        name = "check-backup",
+        description = "Reads backups completely and checks them as restore does, without writing anything. Exits with 1"
+                + " unless all are intact.",
+        mixinStandardHelpOptions = true)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class CheckBackupCommand implements Callable<Integer> {
+    @Parameters(
+            paramLabel = "BACKUP",
+            arity = "1..*",
+            description = "The file of a group, or the directory of a sharded service.")
+    private List<Path> paths;
+
+    @Mixin
+    private Output output;
+
+    @Override
+    public Integer call() {
+        for (Path path : paths) {
+            if (!Files.isReadable(path)) {
+                throw CommandException.unusable(path + " does not exist, or this user may not read it.");
+            } else if (path.endsWith(BackupManifest.FILE)) {
+                throw CommandException.unusable(path + " is only a part of a backup. Name its directory.");
+            }
+        }
+        ObjectNode result = Output.object();
+        ArrayNode backups = result.putArray("backups");
+        boolean intact = true;
+        for (Path path : paths) {
+            intact &= check(path, backups.addObject().put("path", path.toString()));
+        }
+        output.document(result.put("intact", intact));
+        return intact ? ExitCodes.FINE : ExitCodes.PROBLEM;
+    }
+
+    private boolean check(Path path, ObjectNode json) {
+        List<String> problems = new ArrayList<>();
+        try {
+            String content = Files.isDirectory(path) ? checkService(path, json, problems) : checkGroup(path, json);
+            output.line("%s is %s: %s.", path, problems.isEmpty() ? "intact" : "not usable", content);
+        } catch (IOException unusable) {
+            problems.add(String.valueOf(unusable.getMessage()));
+            output.line("%s is not usable.", path);
+        }
+        problems.forEach(problem -> output.line("  %s", problem));
+        problems.forEach(json.put("intact", problems.isEmpty()).putArray("problems")::add);
+        return problems.isEmpty();
+    }
+
+    private static String checkGroup(Path file, ObjectNode json) throws IOException {
+        BackupInfo info = BackupSource.check(file).info();
+        json.put("group", info.group())
+                .put("groupId", info.groupId())
+                .put("index", info.index())
+                .put("taken", info.taken().toString())
+                .put("bytes", info.bytes());
+        return BackupSource.describe(info);
+    }
+
+    /** Goes on after a bad file, so that one run names all that must be copied again. */
+    private static String checkService(Path directory, ObjectNode json, List<String> problems) throws IOException {
+        BackupManifest manifest = BackupManifest.read(directory);
+        for (BackupInfo listed : manifest.groups()) {
+            try {
+                var unused = BackupSource.checkListed(directory, manifest, listed);
+            } catch (IOException unusable) {
+                problems.add(String.valueOf(unusable.getMessage()));
+            }
+        }
+        json.put("service", manifest.service())
+                .put("shards", manifest.shards())
+                .put("taken", manifest.taken().toString())
+                .put("bytes", manifest.bytes());
+        return String.format(
+                Locale.ROOT,
+                "service %s with %,d shards, taken %s, %,d bytes",
+                manifest.service(),
+                manifest.shards(),
+                manifest.taken(),
+                manifest.bytes());
+    }
+}

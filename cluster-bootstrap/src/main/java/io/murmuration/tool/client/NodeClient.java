@@ -1,0 +1,242 @@
+package io.murmuration.tool.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.cli.Output;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** Makes requests to one node's admin API, and turns every failure into a {@link CommandException}. */
+public final class NodeClient {
+    private static final int RESPONSE_BYTES_MAX = 16 << 20;
+    private static final Duration DOWNLOAD_STALL_TIMEOUT = Duration.ofSeconds(30);
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+
+    private final HttpClient http;
+    private final URI url;
+    private final @Nullable String token;
+
+    /** Why no request is sent, or null. */
+    private final @Nullable String unusable;
+
+    /** The node that must be found at the URL before credentials go there, or null. */
+    private volatile @Nullable String expected;
+
+    public NodeClient(HttpClient http, URI url, @Nullable String token) {
+        this(http, url, token, null);
+    }
+
+    private NodeClient(HttpClient http, URI url, @Nullable String token, @Nullable String unusable) {
+        this.unusable = unusable;
+        this.http = http;
+        this.url = url;
+        this.token = token;
+    }
+
+    /**
+     * A client with the same credentials, for a URL that a node has announced. Seen from here, another host may have
+     * that address. TLS rules that out; without it, the host must first give the member's name, which needs no token.
+     */
+    NodeClient member(String name, URI announced) {
+        NodeClient client = new NodeClient(http, announced, token);
+        client.expected = announced.getScheme().equals("http") ? name : null;
+        return client;
+    }
+
+    /** Stands for a member without a usable URL, so that commands report it as unreachable instead of omitting it. */
+    NodeClient unreachableMember(String name, String why) {
+        return new NodeClient(http, URI.create(URLEncoder.encode(name, StandardCharsets.UTF_8)), null, why);
+    }
+
+    public String url() {
+        return url.toString();
+    }
+
+    /** The path is relative to {@code /murmuration/}. */
+    public ObjectNode get(String path, Duration timeout) {
+        return exchange(request(path).build(), timeout);
+    }
+
+    public ObjectNode post(String path, ObjectNode body, Duration timeout) {
+        return exchange(postRequest(path, body), timeout);
+    }
+
+    /** Streams the response into an existing file, and reports the size of that file every second. */
+    public void download(String path, Path file, Duration timeout, LongConsumer progress) {
+        BodyHandler<byte[]> handler = head -> head.statusCode() == 200
+                ? BodySubscribers.mapping(BodySubscribers.ofFile(file, StandardOpenOption.WRITE), done -> new byte[0])
+                : bounded();
+        CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(postRequest(path, Output.object()), handler);
+        long began = System.nanoTime();
+        long grewAt = began;
+        long size = 0;
+        Optional<HttpResponse<byte[]>> response = await(pending, Duration.ofSeconds(1));
+        while (response.isEmpty()) {
+            long now = System.nanoTime();
+            long before = size;
+            size = file.toFile().length();
+            grewAt = size > before ? now : grewAt;
+            if (now - grewAt > DOWNLOAD_STALL_TIMEOUT.toNanos() || now - began > timeout.toNanos()) {
+                pending.cancel(true);
+                throw unreachable("the download stalled or exceeded --timeout, after " + size + " bytes");
+            }
+            progress.accept(size);
+            response = await(pending, Duration.ofSeconds(1));
+        }
+        if (response.get().statusCode() != 200) {
+            throw error(response.get().statusCode(), parse(response.get().body()));
+        }
+    }
+
+    private HttpRequest.Builder request(String path) {
+        if (unusable != null) {
+            throw unreachable(unusable);
+        }
+        requireExpectedNode();
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + "/murmuration/" + path));
+        return token == null ? request : request.header("Authorization", "Bearer " + token);
+    }
+
+    private void requireExpectedNode() {
+        String name = expected;
+        if (name != null) {
+            ObjectNode found = new NodeClient(http, url, null).get("services", RemoteCommand.STATUS_TIMEOUT);
+            if (!found.path("node").asText().equals(name)) {
+                throw unreachable(
+                        name + " announces this URL, but another node answers there; list the nodes in --url");
+            }
+            expected = null;
+        }
+    }
+
+    private HttpRequest postRequest(String path, ObjectNode body) {
+        return request(path)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(body.toString()))
+                .build();
+    }
+
+    private ObjectNode exchange(HttpRequest request, Duration timeout) {
+        CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(request, head -> bounded());
+        HttpResponse<byte[]> response = await(pending, timeout).orElseThrow(() -> {
+            pending.cancel(true);
+            return unreachable("no response within " + timeout.toMillis() + " ms");
+        });
+        JsonNode body = parse(response.body());
+        if ((response.statusCode() == 200 || response.statusCode() == 202) && body instanceof ObjectNode result) {
+            return result;
+        }
+        throw error(response.statusCode(), body);
+    }
+
+    /** Cuts a longer body off, which leaves it unparsable. */
+    private static BodySubscriber<byte[]> bounded() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        return BodySubscribers.mapping(
+                BodySubscribers.ofByteArrayConsumer(chunk -> chunk.ifPresent(
+                        part -> bytes.write(part, 0, Math.min(part.length, RESPONSE_BYTES_MAX - bytes.size())))),
+                done -> bytes.toByteArray());
+    }
+
+    private static JsonNode parse(byte[] body) {
+        try {
+            return MAPPER.readTree(body);
+        } catch (IOException notJson) {
+            return MAPPER.missingNode();
+        }
+    }
+
+    private <T> Optional<T> await(CompletableFuture<T> pending, Duration timeout) {
+        try {
+            return Optional.of(pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (TimeoutException late) {
+            return Optional.empty();
+        } catch (ExecutionException failed) {
+            CommandException failure = unreachable(describe(failed));
+            failure.initCause(failed.getCause());
+            throw failure;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unreachable("interrupted");
+        }
+    }
+
+    /** Whether the connection was refused or the host is unknown. After any other failure, a node may be running. */
+    public static boolean couldNotConnect(CommandException failure) {
+        return failure.getCause() instanceof ConnectException;
+    }
+
+    /** The JDK's client wraps its failures several times, and many have no message. */
+    private String describe(Throwable failure) {
+        String what = String.valueOf(failure.getCause());
+        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof SSLException) {
+                return "TLS failed: " + cause.getMessage() + "; check that the node uses TLS, that --tls-ca names its"
+                        + " CA, and that its certificate lists " + url.getHost();
+            } else if (cause instanceof UnresolvedAddressException) {
+                return "the host name does not resolve";
+            } else if (cause instanceof HttpConnectTimeoutException) {
+                return "the connection timed out";
+            } else if (cause instanceof ConnectException) {
+                what = "cannot connect; check that the node is running, and that this is its management port";
+            } else if (String.valueOf(cause.getMessage()).contains("header parser received no bytes")) {
+                return "the connection was closed without a response"
+                        + (url.getScheme().equals("http") ? "; if the node uses TLS, write https://" : "");
+            }
+        }
+        return what;
+    }
+
+    private CommandException unreachable(String why) {
+        return new CommandException(ExitCodes.UNREACHABLE, "unreachable", url + ": " + why + ".");
+    }
+
+    /** The URL answers, but not as a node does. */
+    public CommandException notAdminApi(String evidence) {
+        return unreachable("this is not Murmuration's admin API (" + evidence + "); use the management port, by default"
+                + " 7626, of a node whose build has that API");
+    }
+
+    private CommandException error(int status, JsonNode body) {
+        String message = body.path("error").asText("HTTP " + status + ".");
+        if (status == 401 || status == 403) {
+            return new CommandException(ExitCodes.UNAUTHORIZED, "unauthorized", url + ": " + message);
+        }
+        if (!body.path("error").isTextual() || !body.path("code").isTextual() || status < 400) {
+            return notAdminApi("HTTP " + status);
+        }
+        String code = body.path("code").textValue();
+        int exitCode = switch (code) {
+            case "bad_request", "unknown_group", "unknown_service", "unknown_route" -> ExitCodes.UNUSABLE;
+            case "outcome_unknown", "unknown_operation" -> ExitCodes.UNKNOWN_OUTCOME;
+            default -> ExitCodes.PROBLEM;
+        };
+        return new CommandException(exitCode, code, message);
+    }
+}

@@ -1,0 +1,199 @@
+package io.murmuration.tool.journal;
+
+import io.murmuration.persistence.JournalInspection;
+import io.murmuration.tool.cli.ExitCodes;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code murmuration journal} command. Each annotated method is a subcommand. */
+@Command(
+        name = "journal",
+        description = "Reads the data directory of a stopped node, or a copy of it. Writes nothing.",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:the data is intact",
+            "1:the data is corrupt",
+            "2:usage error, or the directory is in use, unreadable or not a data directory"
+        })
+public final class JournalCommand implements Runnable {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    /** The data directory parameter. */
+    static final class Folder {
+        @Parameters(paramLabel = "DIR", description = "The data directory (murmuration.data-dir).")
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private Path folder;
+
+        JournalInspection open() {
+            return JournalInspection.of(folder);
+        }
+    }
+
+    /** The output format option. */
+    static final class Form {
+        @Option(names = "--json", description = "Print JSON instead of text.")
+        private boolean json;
+    }
+
+    /** The options that select entries. */
+    static final class Selection {
+        @Option(names = "--group", required = true, paramLabel = "NAME", description = "The name of the group.")
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private String group;
+
+        @Option(
+                names = "--node",
+                paramLabel = "NAME",
+                description = "The node whose log to read, if the directory"
+                        + " holds the group for several nodes (default: the directory's owner).")
+        private @Nullable String node;
+
+        @Option(
+                names = "--from",
+                paramLabel = "INDEX",
+                description = "The first log index to print (default: the start of the log).")
+        private long from = 1;
+
+        @Option(
+                names = "--to",
+                paramLabel = "INDEX",
+                description = "The last log index to print (default: the end of the log).")
+        private long to = Long.MAX_VALUE;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(), "Missing command; for example, run \"murmuration journal inspect DIR\".");
+    }
+
+    @Command(
+            name = "inspect",
+            description = "Shows segments, groups, terms, index ranges, snapshots and any corruption.",
+            mixinStandardHelpOptions = true)
+    int inspect(@Mixin Folder folder, @Mixin Form form) {
+        try (JournalInspection inspection = folder.open()) {
+            FolderFacts facts = FolderFacts.of(inspection);
+            if (form.json) {
+                out().println(Json.inspected(facts).toPrettyString());
+            } else {
+                new TextReport(facts, out()).inspected();
+            }
+            return code(facts);
+        }
+    }
+
+    @Command(
+            name = "verify",
+            description = "Verifies every checksum, and reports what is corrupt, what is lost and how to recover.",
+            mixinStandardHelpOptions = true)
+    int verify(@Mixin Folder folder, @Mixin Form form) {
+        try (JournalInspection inspection = folder.open()) {
+            FolderFacts facts = FolderFacts.of(inspection);
+            if (form.json) {
+                out().println(Json.verified(facts).toPrettyString());
+            } else {
+                new TextReport(facts, out()).verified();
+            }
+            return code(facts);
+        }
+    }
+
+    @Command(
+            name = "dump",
+            description =
+                    "Prints a group's log entries, one per line. Decodes commands whose classes are on the class path.",
+            mixinStandardHelpOptions = true)
+    int dump(
+            @Mixin Folder folder,
+            @Mixin Selection selection,
+            @Mixin Form form,
+            @Option(
+                            names = "--records",
+                            description =
+                                    "Print all records in journal order, including terms and votes, log bases, and"
+                                            + " overwritten or compacted entries.")
+                    boolean records) {
+        return walk(
+                folder,
+                selection,
+                records,
+                commands -> form.json
+                        ? new JsonLines(out(), commands, JsonLines.Bytes.SHORT)
+                        : new TextLines(out(), commands));
+    }
+
+    @Command(
+            name = "export",
+            description = "Prints a group's log entries as JSON lines with the full payload, for other tools.",
+            mixinStandardHelpOptions = true)
+    int export(@Mixin Folder folder, @Mixin Selection selection) {
+        return walk(folder, selection, false, commands -> new JsonLines(out(), commands, JsonLines.Bytes.WHOLE));
+    }
+
+    /** Creates the sink that prints entries. */
+    @FunctionalInterface
+    private interface Printing {
+        EntryWalk.Sink by(CommandReader commands);
+    }
+
+    private int walk(Folder folder, Selection selection, boolean records, Printing printing) {
+        if (selection.from < 1 || selection.to < selection.from) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "The index range from " + selection.from + " to " + selection.to
+                            + " is invalid; --from must be at least 1, and --to must not be less than --from.");
+        }
+        try (JournalInspection inspection = folder.open();
+                CommandReader commands = CommandReader.open(err())) {
+            ReplicaFacts replica = ReplicaFacts.choose(inspection, selection.group, selection.node);
+            EntryWalk walk = new EntryWalk(replica, selection.from, selection.to, records, printing.by(commands));
+            inspection.events(replica.persistenceId(), 1, Long.MAX_VALUE, walk::take);
+            out().flush();
+            return notes(inspection, replica, selection.from, records);
+        }
+    }
+
+    /** Prints notes on compaction and corruption to standard error, and returns the exit code. */
+    private int notes(JournalInspection inspection, ReplicaFacts replica, long from, boolean records) {
+        long base = replica.base().index();
+        if (base >= from && from > 1 && !records) {
+            err().println("The log begins after index " + base
+                    + ", because a snapshot covers the earlier entries; use --records to see those that are still on"
+                    + " disk.");
+        }
+        String doubt = replica.doubt();
+        if (doubt != null) {
+            err().println(doubt);
+        }
+        boolean damaged = doubt != null || !inspection.damages().isEmpty();
+        if (damaged) {
+            err().println("The data directory is corrupt; run \"murmuration journal verify\" for details.");
+        }
+        return damaged ? ExitCodes.PROBLEM : ExitCodes.FINE;
+    }
+
+    private static int code(FolderFacts facts) {
+        return facts.damages().isEmpty() ? ExitCodes.FINE : ExitCodes.PROBLEM;
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    private PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+}

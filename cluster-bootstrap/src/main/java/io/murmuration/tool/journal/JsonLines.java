@@ -1,0 +1,158 @@
+package io.murmuration.tool.journal;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.Intervention;
+import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.text.Printable;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.Locale;
+
+/** Prints entries and records as JSON, one object per line. */
+final class JsonLines implements EntryWalk.Sink {
+    private final PrintWriter out;
+    private final CommandReader commands;
+    private final Bytes bytes;
+
+    /** How a command's bytes are shown. */
+    enum Bytes {
+        /** The first bytes in hexadecimal, and only if the command cannot be decoded. */
+        SHORT,
+        /** All bytes, in Base64. */
+        WHOLE
+    }
+
+    JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) {
+        this.out = out;
+        this.commands = commands;
+        this.bytes = bytes;
+    }
+
+    @Override
+    public void entry(Entry entry, EntryWalk.Standing standing) {
+        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        line.put("index", entry.index());
+        line.put("term", entry.term());
+        line.put("time", Instant.ofEpochMilli(entry.timeMillis()).toString());
+        if (standing != EntryWalk.Standing.IN_THE_LOG) {
+            line.put("standing", standing.name().toLowerCase(Locale.ROOT));
+        }
+        put(line, entry.payload());
+        // Jackson escapes only the control characters of ASCII.
+        out.println(Printable.of(line.toString()));
+    }
+
+    private void put(ObjectNode line, Payload payload) {
+        if (payload instanceof Payload.Proposed proposed) {
+            putProposed(line, proposed);
+        } else if (payload instanceof Payload.Tick) {
+            line.put("type", "tick");
+        } else if (payload instanceof Payload.Resume resume) {
+            line.put("type", "resume").put("key", resume.queue());
+        } else if (payload instanceof Payload.Held held) {
+            if (held.hold() instanceof ManagedState.Parked parked) {
+                line.put("type", "parked").put("waitsFor", parked.queue());
+            } else {
+                line.put("type", "set-aside").put("why", ((ManagedState.SetAside) held.hold()).why());
+            }
+            put(line.putObject("original"), held.original());
+        } else if (payload instanceof Payload.EffectCompleted completed) {
+            line.put("type", "effect-completed");
+            line.put("key", completed.key());
+            line.put("id", completed.id().toString());
+            if (completed.result() != null) {
+                put(line, completed.result());
+            }
+        } else if (payload instanceof Payload.RetentionSet set) {
+            line.put("type", "key-retention");
+            line.put("retentionMillis", set.retention().millis());
+            line.put("retentionBytes", set.retention().bytes());
+        } else if (payload instanceof Payload.Aborted aborted) {
+            // Nested, so that a reader of the commands does not take it for one that was applied.
+            line.put("type", "aborted");
+            line.put("cause", aborted.reply().cause().name());
+            line.put("why", aborted.reply().why());
+            put(line.putObject("original"), aborted.original());
+        } else if (payload instanceof Payload.OpenSession open) {
+            line.put("type", "session");
+            line.put("node", open.node());
+            line.put("life", open.gatewayId().toString());
+        } else if (payload instanceof Payload.MembersSet set) {
+            line.put("type", "members");
+            line.set("members", Json.of(set.members()));
+        } else if (payload instanceof Payload.NoOp) {
+            line.put("type", "no-op");
+        } else {
+            throw new IllegalArgumentException(
+                    "Cannot print an entry of type " + payload.getClass().getSimpleName() + ".");
+        }
+    }
+
+    private void putProposed(ObjectNode line, Payload.Proposed proposed) {
+        Intervention intervention = Intervention.of(proposed.command());
+        line.put("type", intervention == null ? "command" : "intervention");
+        line.put("session", proposed.session());
+        line.put("serial", proposed.sequence());
+        line.put("lowest", proposed.lowest());
+        if (intervention != null) {
+            line.put("action", TextFormat.of(intervention.kind()));
+            line.put("target", intervention.target().isEmpty() ? null : intervention.target());
+            return;
+        }
+        KeyedCommand keyed = KeyedCommand.of(proposed.command());
+        if (keyed != null) {
+            line.put("key", keyed.key());
+        }
+        put(line, keyed == null ? proposed.command() : keyed.command());
+    }
+
+    private void put(ObjectNode line, Encoded command) {
+        line.put("serializer", command.serializer());
+        line.put("manifest", command.manifest());
+        line.put("bytes", command.bytes().length);
+        CommandReader.Shown shown = commands.read(command);
+        if (bytes == Bytes.WHOLE) {
+            line.put("payload", command.bytes());
+        } else if (shown.text() == null) {
+            line.put("hex", CommandReader.hex(command.bytes()));
+        }
+        if (shown.text() != null) {
+            line.put("command", shown.text());
+        }
+        if (shown.json() != null) {
+            line.set("json", shown.json());
+        }
+        if (shown.why() != null) {
+            line.put("undecoded", shown.why());
+        }
+    }
+
+    @Override
+    public void record(long sequenceNr, long timeMillis, StoreRecord record) {
+        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        line.put("record", sequenceNr);
+        if (timeMillis != 0) {
+            line.put("time", Instant.ofEpochMilli(timeMillis).toString());
+        }
+        Json.put(line, record);
+        out.println(line);
+    }
+
+    @Override
+    public void truncated(long sequenceNr, long index) {
+        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        out.println(line.put("record", sequenceNr).put("type", "truncation").put("from", index));
+    }
+
+    @Override
+    public void unreadable(long sequenceNr, String why) {
+        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        out.println(line.put("record", sequenceNr).put("type", "unreadable").put("why", why));
+    }
+}

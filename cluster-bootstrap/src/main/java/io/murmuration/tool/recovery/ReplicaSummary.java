@@ -1,0 +1,81 @@
+package io.murmuration.tool.recovery;
+
+import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * What a survivor holds of one group. Survivors exchange it in their JSON plans, so the components' names are fixed.
+ *
+ * @param group the group's name
+ * @param self the replica
+ * @param id the group's id
+ * @param predecessors the groups from which this one was recovered
+ * @param lastTerm the term of the last entry
+ * @param lastIndex the index of the last entry
+ * @param voters the voters of the latest configuration
+ * @param outgoing the old voters during a membership change
+ * @param learners the members that do not vote
+ * @param obstacle why this replica is not recovered with its service; empty if it can be
+ */
+record ReplicaSummary(
+        String group,
+        Peer self,
+        UUID id,
+        List<UUID> predecessors,
+        long lastTerm,
+        long lastIndex,
+        List<Peer> voters,
+        List<Peer> outgoing,
+        List<Peer> learners,
+        String obstacle) {
+
+    static ReplicaSummary of(Survivor survivor) {
+        Members members = survivor.journal().members();
+        Halt halt = survivor.journal().metadata().halt();
+        String obstacle = "";
+        if (halt instanceof Halt.Superseded superseded) {
+            obstacle = "It was superseded by a recovery on "
+                    + String.join(", ", superseded.members().votingNodes()) + ".";
+        } else if (halt != null) {
+            obstacle = "It has halted, so other members may hold a different history.";
+        }
+        return new ReplicaSummary(
+                survivor.name().group(),
+                survivor.self(),
+                survivor.group(),
+                members.predecessors().superseded() ? members.predecessors().groups() : List.of(),
+                survivor.journal().last().term(),
+                survivor.journal().last().index(),
+                members.voters(),
+                members.outgoing(),
+                members.learners(),
+                obstacle);
+    }
+
+    /** A replica that has joined its group, but holds no whole state. It can still vote. */
+    static ReplicaSummary stateless(String group, Peer self, UUID id, Members members, String obstacle) {
+        return new ReplicaSummary(
+                group, self, id, List.of(), 0, 0, members.voters(), members.outgoing(), members.learners(), obstacle);
+    }
+
+    String node() {
+        return self.node();
+    }
+
+    Members members() {
+        return new Members(voters, outgoing, learners);
+    }
+
+    Stream<String> memberNodes() {
+        return members().everyone().map(Peer::node).distinct();
+    }
+
+    /** Whether a recovery has made this replica its group's only member. */
+    boolean recoveredAlone() {
+        return !predecessors.isEmpty() && members().everyone().allMatch(self::equals);
+    }
+}

@@ -1,0 +1,218 @@
+package io.murmuration.tool.recovery;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Peer;
+import io.murmuration.persistence.JournalInspection;
+import io.murmuration.persistence.OfflineStorage;
+import io.murmuration.tool.backup.AdvanceOption;
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.journal.ReplicaFacts;
+import io.murmuration.tool.recovery.RecoveryPlanner.Action;
+import io.murmuration.tool.recovery.RecoveryPlanner.Decision;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** One run of {@code murmuration recover --service}. Each group switches atomically, so a run can be repeated. */
+final class ServiceRecovery {
+    private final String service;
+    private final Path folder;
+    private final AdvanceOption advance;
+    private final Output output;
+    private final String node;
+    private final List<ReplicaSummary> replicas = new ArrayList<>();
+    private final Map<String, Survivor> survivors = new HashMap<>();
+    private final List<String> groups = new ArrayList<>();
+
+    /** Reads the service's replicas from the directory. */
+    ServiceRecovery(String service, Path folder, AdvanceOption advance, Output output) {
+        this.service = service;
+        this.folder = folder;
+        this.advance = advance;
+        this.output = output;
+        try (JournalInspection inspection = JournalInspection.of(folder)) {
+            Survivor.requireIntactJournal(inspection);
+            this.node = inspection.node();
+            read(inspection);
+        }
+    }
+
+    private void read(JournalInspection inspection) {
+        Pattern form = Pattern.compile(Pattern.quote(service) + "-(?:placement|[0-9]{1,6}-of-([0-9]{1,6}))");
+        Set<String> others = new TreeSet<>();
+        Set<Integer> counts = new TreeSet<>();
+        for (ReplicaFacts facts : ReplicaFacts.all(inspection)) {
+            Matcher name = form.matcher(facts.name().group());
+            UUID id = facts.id();
+            UUID incarnation = facts.incarnation();
+            if (!name.matches() || !facts.name().node().equals(node)) {
+                others.add(facts.name().group());
+            } else if (id != null && incarnation != null) {
+                if (name.group(1) != null) {
+                    counts.add(Integer.valueOf(name.group(1)));
+                }
+                replicas.add(summarize(inspection, facts, new Peer(node, incarnation), id));
+            }
+        }
+        if (replicas.isEmpty()) {
+            throw CommandException.unusable(node + " holds no replica of a sharded service named " + service
+                    + (others.isEmpty() ? "" : "; it holds " + String.join(", ", others))
+                    + ". Check --service and --data-dir. If its data is gone, name it in --lost on the survivors.");
+        }
+        for (int count : counts) {
+            for (int shard = 0; shard < count; shard++) {
+                groups.add(service + "-" + shard + "-of-" + count);
+            }
+        }
+        groups.add(service + "-placement");
+    }
+
+    private ReplicaSummary summarize(JournalInspection inspection, ReplicaFacts facts, Peer self, UUID id) {
+        String group = facts.name().group();
+        try {
+            Survivor survivor = Survivor.read(inspection, facts.name());
+            survivors.put(group, survivor);
+            return ReplicaSummary.of(survivor);
+        } catch (Survivor.Unusable unusable) {
+            return ReplicaSummary.stateless(group, self, id, facts.members(), String.valueOf(unusable.getMessage()));
+        }
+    }
+
+    /** Prints the plan, carries it out if {@code confirmed}, and returns the exit code. */
+    int run(Set<String> lost, List<Path> plans, boolean confirmed) {
+        Map<String, List<ReplicaSummary>> compared = SurvivorPlans.merge(service, node, replicas, plans);
+        for (String name : compared.keySet()) {
+            if (lost.contains(name)) {
+                throw CommandException.unusable("--lost names " + name + ", whose data "
+                        + (name.equals(node) ? "is in " + folder : "is described in --compare")
+                        + ". Name only the nodes whose data is gone. Nothing was changed.");
+            }
+        }
+        RecoveryPlanner planner = new RecoveryPlanner(node, lost, compared);
+        List<Decision> decisions = groups.stream().map(planner::decide).toList();
+        List<String> warnings = warnings(planner, decisions, lost);
+        print(decisions, lost, warnings);
+        Map<String, UUID> recovered = confirmed ? recover(decisions) : Map.of();
+        ObjectNode result = SurvivorPlans.toJson(service, node, replicas).put("recovered", !recovered.isEmpty());
+        lost.forEach(result.putArray("lost")::add);
+        ArrayNode rows = result.putArray("groups");
+        decisions.forEach(decision -> rows.add(toJson(decision, recovered)));
+        warnings.forEach(result.putArray("warnings")::add);
+        conclude(decisions, confirmed);
+        output.document(result);
+        return decisions.stream().anyMatch(each -> each.action().needsOperator()) ? ExitCodes.PROBLEM : ExitCodes.FINE;
+    }
+
+    private List<String> warnings(RecoveryPlanner planner, List<Decision> decisions, Set<String> lost) {
+        List<String> warnings = new ArrayList<>();
+        if (!planner.unknown().isEmpty()) {
+            warnings.add("No group here has a member named " + String.join(", ", planner.unknown())
+                    + ". Check the spelling in --lost.");
+        }
+        if (count(decisions, Action.RECOVER) > 0) {
+            warnings.add("Keep " + String.join(", ", lost) + " stopped. Other shards are not rolled back, so a command"
+                    + " between shards may have been applied on one side only.");
+            if (!planner.unseen().isEmpty()) {
+                warnings.add("This plan was not compared with " + String.join(", ", planner.unseen()) + ". If " + node
+                        + " was down or cut off while replicas moved, its data names the wrong members,"
+                        + " and a group may still be serving there. Use --compare, or check that"
+                        + " murmuration shards reports no quorum.");
+            }
+        }
+        if (count(decisions, Action.MISSING) > 0) {
+            warnings.add("A missing group cannot be recovered. Bring back a node that holds it, or restore the service"
+                    + " from a backup.");
+        }
+        return warnings;
+    }
+
+    private void print(List<Decision> decisions, Set<String> lost, List<String> warnings) {
+        List<List<String>> rows = new ArrayList<>(List.of(List.of("GROUP", "ACTION", "DETAILS")));
+        for (Decision decision : decisions) {
+            rows.add(List.of(decision.group(), decision.action().label().replace('_', ' '), decision.reason()));
+            if (decision.action() == Action.RECOVER) {
+                var unused = start(decision); // Checks --advance-index before anything is printed or written.
+            }
+        }
+        output.line("Service %s on %s; lost nodes %s.", service, node, String.join(", ", lost));
+        output.table(rows);
+        warnings.forEach(warning -> output.line("Warning: %s", warning));
+    }
+
+    private Map<String, UUID> recover(List<Decision> decisions) {
+        Map<String, UUID> recovered = new HashMap<>();
+        try (OfflineStorage storage = OfflineStorage.open(folder, node)) {
+            for (Decision decision : decisions) {
+                Survivor survivor = survivors.get(decision.group());
+                if (decision.action() == Action.RECOVER) {
+                    output.progress("Recovering group " + decision.group() + " ...");
+                    recovered.put(decision.group(), survivor(decision).recover(storage, start(decision)));
+                } else if (decision.action() == Action.ALREADY_RECOVERED && survivor != null) {
+                    survivor.deleteLeftovers(storage);
+                }
+            }
+        } catch (IOException e) {
+            throw Survivor.failure(e);
+        }
+        return recovered;
+    }
+
+    private void conclude(List<Decision> decisions, boolean confirmed) {
+        long chosen = count(decisions, Action.RECOVER);
+        if (chosen == 0) {
+            output.line("There is nothing to recover on %s.", node);
+        } else if (confirmed) {
+            output.line(
+                    "Recovered %,d of %,d groups. Start %s. Keep the data directories of the other survivors. The"
+                            + " service adds the missing replicas by itself.",
+                    chosen, decisions.size(), node);
+        } else {
+            output.line(
+                    "Nothing was changed. To recover %,d of %,d groups, copy the directory to a safe place, and run"
+                            + " this again with --confirm %s.",
+                    chosen, decisions.size(), service);
+        }
+    }
+
+    private ObjectNode toJson(Decision decision, Map<String, UUID> recovered) {
+        ObjectNode json = Output.object()
+                .put("group", decision.group())
+                .put("action", decision.action().label())
+                .put("reason", decision.reason());
+        if (decision.action() == Action.RECOVER) {
+            Survivor survivor = survivor(decision);
+            json.put("predecessor", survivor.group().toString())
+                    .put("lastIndex", survivor.journal().last().index())
+                    .put("lastTerm", survivor.journal().last().term())
+                    .put("commitIndex", survivor.commit())
+                    .put("startIndex", start(decision).index());
+        }
+        UUID id = recovered.get(decision.group());
+        return id == null ? json : json.put("groupId", id.toString());
+    }
+
+    private Survivor survivor(Decision decision) {
+        return Objects.requireNonNull(survivors.get(decision.group()));
+    }
+
+    private EntryId start(Decision decision) {
+        return survivor(decision).start(advance);
+    }
+
+    private static long count(List<Decision> decisions, Action action) {
+        return decisions.stream().filter(each -> each.action() == action).count();
+    }
+}

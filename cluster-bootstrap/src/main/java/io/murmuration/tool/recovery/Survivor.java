@@ -1,0 +1,198 @@
+package io.murmuration.tool.recovery;
+
+import io.murmuration.actor.StoredForms;
+import io.murmuration.actor.StoredForms.SnapshotHead;
+import io.murmuration.core.model.Codec.CodecException;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.Replay;
+import io.murmuration.core.model.RestorePoint;
+import io.murmuration.core.model.StartingPoint;
+import io.murmuration.core.model.storage.SuccessorRecords;
+import io.murmuration.persistence.JournalInspection;
+import io.murmuration.persistence.JournalInspection.SnapshotEntry;
+import io.murmuration.persistence.OfflineStorage;
+import io.murmuration.tool.backup.AdvanceOption;
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.journal.ReplicaFacts;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * What one replica has stored, read by the rules of its own start.
+ *
+ * @param name the group and node
+ * @param journal its journal, reconciled with its snapshot
+ * @param snapshot the last index of the snapshot from which it starts, or 0 if it starts from the initial state
+ * @param highestSequenceNr the end of its journal
+ * @param snapshotOwners the persistence ids of all its snapshots, including those of other incarnations
+ */
+record Survivor(
+        ReplicaFacts.Name name, Recovered journal, long snapshot, long highestSequenceNr, Set<String> snapshotOwners) {
+    private static final String ALTERNATIVES = " Recover from another member, or restore a backup.";
+
+    /** The replica holds no whole state. */
+    static final class Unusable extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        Unusable(String message) {
+            super(message);
+        }
+    }
+
+    static void requireIntactJournal(JournalInspection inspection) {
+        inspection.damages().stream()
+                .filter(damage -> !damage.file().endsWith(".snapshot"))
+                .findFirst()
+                .ifPresent(damage -> {
+                    throw refusal(damage.file() + " is corrupt: " + damage.finding()
+                            + " Run murmuration journal verify for details." + ALTERNATIVES);
+                });
+    }
+
+    /** Throws unless the replica holds a whole state. */
+    static Survivor read(JournalInspection inspection, String group) {
+        requireIntactJournal(inspection);
+        try {
+            return read(
+                    inspection,
+                    ReplicaFacts.choose(inspection, group, inspection.node()).name());
+        } catch (Unusable e) {
+            throw refusal(e.getMessage() + ALTERNATIVES);
+        }
+    }
+
+    /** Requires an intact journal. */
+    static Survivor read(JournalInspection inspection, ReplicaFacts.Name name) throws Unusable {
+        try {
+            return replay(inspection, name);
+        } catch (InvariantViolation | CodecException e) {
+            throw new Unusable("The records of group " + name.group() + " cannot be used: " + e.getMessage());
+        }
+    }
+
+    private static Survivor replay(JournalInspection inspection, ReplicaFacts.Name name) throws Unusable {
+        Replay replay = new Replay();
+        inspection.events(
+                name.persistenceId(),
+                1,
+                Long.MAX_VALUE,
+                event -> replay.add(StoredForms.record(
+                        event.serializer(), event.manifest(), event.payload().array())));
+        Recovered journal = replay.result();
+        if (journal.group() == null) {
+            throw new Unusable(name.node() + " holds no data of group " + name.group()
+                    + ": it has never joined, or its replica was removed or deleted.");
+        }
+        List<SnapshotEntry> snapshots = inspection.snapshots().stream()
+                .filter(each -> each.persistenceId().startsWith(name.persistenceId() + "|"))
+                .toList();
+        SnapshotHead head = snapshots.stream()
+                .filter(each -> each.intact() && each.persistenceId().endsWith("|" + journal.incarnation()))
+                .max(Comparator.comparingLong(SnapshotEntry::sequenceNr))
+                .map(each -> StoredForms.snapshotHead(each.beginning()))
+                .orElse(new SnapshotHead(journal.group(), EntryId.NONE, Members.NONE));
+        StartingPoint point = StartingPoint.of(journal, head.last(), head.members());
+        if (point.state() == StartingPoint.State.LOST) {
+            throw new Unusable("The log of group " + name.group() + " on " + name.node() + " begins after "
+                    + point.recovered().base()
+                    + ", and no intact snapshot here covers that. Recovery needs the embedded snapshot store.");
+        }
+        if (point.recovered().last().equals(EntryId.NONE)) {
+            throw new Unusable(name.node() + " has received no entry of group " + name.group()
+                    + ", so a recovery would start from nothing.");
+        }
+        long highest = inspection.streams().stream()
+                .filter(stream -> stream.persistenceId().equals(name.persistenceId()))
+                .mapToLong(JournalInspection.Stream::highest)
+                .sum();
+        Set<String> owners =
+                snapshots.stream().map(SnapshotEntry::persistenceId).collect(Collectors.toSet());
+        return new Survivor(name, point.recovered(), head.last().index(), highest, owners);
+    }
+
+    private static CommandException refusal(String message) {
+        return new CommandException(ExitCodes.PROBLEM, "unrecoverable", message + " Nothing was changed.");
+    }
+
+    static CommandException failure(IOException cause) {
+        return CommandException.unusable("The recovery has failed (" + cause
+                + "). No data was lost. Free some disk space or repair the disk, and run the command again.");
+    }
+
+    /** Where the log of the recovered group begins. */
+    EntryId start(AdvanceOption advance) {
+        return advance.after(journal.last().index(), journal.ballot().term());
+    }
+
+    UUID group() {
+        return Objects.requireNonNull(journal.group());
+    }
+
+    Peer self() {
+        return new Peer(name.node(), Objects.requireNonNull(journal.incarnation()));
+    }
+
+    /** The last index that is known to be committed. */
+    long commit() {
+        return Math.max(snapshot, journal.commit());
+    }
+
+    /**
+     * Replaces the replica with the only member of a new group. One atomic journal write makes the switch, so a node
+     * that starts after a crash finds either the old replica or the new one.
+     *
+     * @return the new group's id
+     */
+    UUID recover(OfflineStorage storage, EntryId start) throws IOException {
+        requireUnchanged(storage);
+        RestorePoint point = SuccessorRecords.recoveryPoint(
+                journal, name.node(), UUID.randomUUID().getMostSignificantBits(), start);
+        List<Entry> tail = SuccessorRecords.tail(journal, snapshot);
+        SuccessorWriter writer = new SuccessorWriter(storage, name.group(), name.node());
+        String owner = name.persistenceId() + "|" + self().incarnation();
+        if (snapshot == 0) {
+            writer.saveSnapshot(point, tail, 0, out -> {});
+        } else {
+            writer.saveSnapshot(
+                    point,
+                    tail,
+                    storage.snapshotBytes(owner, snapshot),
+                    out -> storage.copySnapshot(owner, snapshot, out));
+        }
+        UUID id = point.groupId(UUID.randomUUID());
+        writer.append(SuccessorRecords.recovered(journal, point, writer.self(), id));
+        for (String obsolete : snapshotOwners) {
+            storage.deleteSnapshots(obsolete);
+        }
+        storage.deleteEvents(name.persistenceId(), highestSequenceNr);
+        return id;
+    }
+
+    /** Deletes the snapshots of other incarnations, which an interrupted recovery leaves behind. */
+    void deleteLeftovers(OfflineStorage storage) throws IOException {
+        requireUnchanged(storage);
+        for (String owner : snapshotOwners) {
+            if (!owner.endsWith("|" + self().incarnation())) {
+                storage.deleteSnapshots(owner);
+            }
+        }
+    }
+
+    private void requireUnchanged(OfflineStorage storage) {
+        if (storage.highestSequenceNr(name.persistenceId()) != highestSequenceNr) {
+            throw CommandException.unusable(
+                    name.node() + " has run since its data was read. Stop it, and run the command again.");
+        }
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * The codec of one group: which types it accepts, which serializer encodes each, and the checks made at startup.
- *
- * <p>Internal: these types may change in any build.
- */
-@NullMarked
-package io.murmuration.actor.codec;
-
-import org.jspecify.annotations.NullMarked;

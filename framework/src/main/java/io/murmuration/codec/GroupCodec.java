@@ -1,0 +1,627 @@
+package io.murmuration.codec;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import com.typesafe.config.Config;
+import io.murmuration.Group;
+import io.murmuration.actor.cbor.Aliases;
+import io.murmuration.actor.cbor.CborMapping;
+import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.actor.cbor.Migrations;
+import io.murmuration.codec.cbor.BlocksInput;
+import io.murmuration.codec.cbor.CborTags;
+import io.murmuration.codec.cbor.Difference;
+import io.murmuration.codec.cbor.EscapingGenerator;
+import io.murmuration.codec.cbor.HashedParts;
+import io.murmuration.codec.cbor.Mutability;
+import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.codec.cbor.ValueHasher;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Digest;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.Encodings;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Verification;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Encodes the commands, queries, replies and states of one group. A class that Pekko's configuration binds to a
+ * serializer uses that serializer, and all others use {@code murmuration-cbor}. Java serialization is never used. Only
+ * the group's own types are encoded or decoded, so bytes cannot cause a class to be loaded. Each encoded value is
+ * decoded and compared, and rejected if it would change. Thread-safe.
+ *
+ * @since 0.2.0
+ */
+public class GroupCodec implements Codec {
+    /**
+     * The manifest suffix of a command in the tagged encoding. A leader on an older build rejects it as an unknown
+     * type.
+     */
+    private static final String TAGGED = ";tagged";
+
+    private static final String ACTIVATE =
+            "upgrade all members and let them activate feature level 1, which preserves more values";
+
+    private static final String SHARED_MIGRATIONS = "pekko.serialization.jackson.migrations";
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupCodec.class);
+
+    private final Serialization serialization;
+    private final SerializerBindings bindings;
+    private final CborSerializer cbor;
+    private final Map<Class<?>, CborMapping> byClass = new HashMap<>();
+    private final Map<JavaType, CborMapping> byDeclaration = new HashMap<>();
+    private final List<CborMapping> wrapped = new ArrayList<>();
+    private final WrapperForms wrappers;
+    private final Manifests manifests;
+    private final Fingerprints fingerprints;
+    private final List<Class<?>> bound = new ArrayList<>();
+    private final Set<Integer> serializers = new HashSet<>();
+    private final Map<Class<?>, ValueEncoder> encoders = new ConcurrentHashMap<>();
+    private final long replyShape;
+    private final long actionShape;
+    private final TypeParts typeParts;
+    private final StateTypes stateTypes;
+    /** Encodes strings that Pekko's string serializer would alter. Null if no reply or state is a bare string. */
+    private final @Nullable CborMapping escapedText;
+
+    private GroupCodec(SerializerBindings bindings, CborSerializer cbor, GroupTypes types, TypeWalk walked) {
+        this.bindings = bindings;
+        this.serialization = bindings.serialization();
+        this.cbor = cbor;
+        types.exact().keySet().forEach(type -> byClass.put(type.getRawClass(), cbor.form(type)));
+        types.declared().keySet().forEach(type -> byDeclaration.put(type, cbor.form(type)));
+        wrappers = new WrapperForms(cbor);
+        types.wrapped().keySet().forEach(type -> wrapped.add(wrappers.of(type.getRawClass(), type.containedType(0))));
+        for (JavaType type : types.bound().keySet()) {
+            Serializer serializer = bindings.of(type.getRawClass());
+            if (serializer != null) {
+                bound.add(type.getRawClass());
+                serializers.add(serializer.identifier());
+            }
+        }
+        stateTypes = new StateTypes(cbor.mapper().getTypeFactory(), walked.classes());
+        manifests = new Manifests(cbor, forms(), types.classes(), stateTypes);
+        fingerprints = new Fingerprints(cbor, types);
+        replyShape = new ReplyShape(cbor, types).hash();
+        actionShape = new ReplyShape(cbor, types, types.actions()).hash() ^ fingerprints.actionShape();
+        typeParts = new TypeParts(cbor, walked.classes());
+        escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
+    }
+
+    /** Copies a checked codec, for the subclass under the released name. */
+    protected GroupCodec(GroupCodec other) {
+        bindings = other.bindings;
+        serialization = other.serialization;
+        cbor = other.cbor;
+        byClass.putAll(other.byClass);
+        byDeclaration.putAll(other.byDeclaration);
+        wrapped.addAll(other.wrapped);
+        wrappers = other.wrappers;
+        manifests = other.manifests;
+        fingerprints = other.fingerprints;
+        bound.addAll(other.bound);
+        serializers.addAll(other.serializers);
+        replyShape = other.replyShape;
+        actionShape = other.actionShape;
+        typeParts = other.typeParts;
+        stateTypes = other.stateTypes;
+        escapedText = other.escapedText;
+    }
+
+    /**
+     * Creates the codec of a group. It checks that all the group's types can be encoded and decoded, so that a problem
+     * shows at startup and not with the first message.
+     *
+     * @param system the ActorSystem whose serialization is used
+     * @param group the group
+     * @return a codec for the group's commands, queries, replies and states
+     * @throws IllegalArgumentException if a type cannot be encoded; the message names the group, the type, its
+     *     component and the remedy
+     */
+    public static Codec forGroup(ActorSystem<?> system, Group<?> group) {
+        return checked(system, "The group \"" + group.name() + "\" cannot be started: ", (factory, bindings, cbor) -> {
+            GroupTypes types = GroupTypes.of(group.machine(), factory, bindings);
+            cbor.checkEvolution(types.classes());
+            warnOfIgnoredMigrations(system, group.name(), types);
+            TypeWalk walked = TypeWalk.over(types, cbor);
+            GroupCodec codec = new GroupCodec(bindings, cbor, types, walked);
+            TypeCheck check = new TypeCheck(group.name(), types, codec::copyUnchecked, cbor);
+            check.run(walked);
+            if (!InitialStates.isInUse(group.machine().initial())) {
+                check.initial(group.machine().initial());
+                codec.warnOfFailingSnapshots(group);
+            }
+            return codec;
+        });
+    }
+
+    /**
+     * Creates the codec of a client on a node without a replica.
+     *
+     * @param system the ActorSystem whose serialization is used
+     * @param group the group's name
+     * @param commands the classes of its commands
+     * @param queries the classes of its queries
+     * @return a codec for the group's commands and queries and their replies
+     * @throws IllegalArgumentException if a type cannot be encoded, as for {@link #forGroup}
+     */
+    public static Codec forClient(
+            ActorSystem<?> system, String group, Collection<Class<?>> commands, Collection<Class<?>> queries) {
+        return checked(
+                system, "A client of the group \"" + group + "\" cannot be created: ", (factory, bindings, cbor) -> {
+                    GroupTypes types = GroupTypes.ofClient(commands, queries, factory, bindings);
+                    cbor.checkEvolution(types.classes());
+                    TypeWalk walked = TypeWalk.over(types, cbor);
+                    GroupCodec codec = new GroupCodec(bindings, cbor, types, walked);
+                    new TypeCheck(group, types, codec::copyUnchecked, cbor).run(walked);
+                    return codec;
+                });
+    }
+
+    /** Creates a codec and checks its types. */
+    @FunctionalInterface
+    private interface CodecFactory {
+        GroupCodec make(TypeFactory factory, SerializerBindings bindings, CborSerializer cbor);
+    }
+
+    private static Codec checked(ActorSystem<?> system, String errorPrefix, CodecFactory codecFactory) {
+        SerializerBindings bindings = SerializerBindings.of(system);
+        CborSerializer cbor = CborSerializer.of(bindings.serialization());
+        try {
+            GroupCodec codec = codecFactory.make(cbor.mapper().getTypeFactory(), bindings, cbor);
+            cbor.allow(codec.forms());
+            return codec;
+        } catch (IllegalArgumentException | CodecException e) {
+            throw new IllegalArgumentException(errorPrefix + e.getMessage(), e);
+        }
+    }
+
+    private List<CborMapping> forms() {
+        return Stream.of(byClass.values(), byDeclaration.values(), wrapped)
+                .flatMap(Collection::stream)
+                .toList();
+    }
+
+    /** Pekko's shared migrations count other versions: data that was stored here without one may be of any of them. */
+    private static void warnOfIgnoredMigrations(ActorSystem<?> system, String group, GroupTypes types) {
+        Config config = system.settings().config();
+        Set<String> shared = config.getObject(SHARED_MIGRATIONS).keySet();
+        for (Class<?> type : shared.isEmpty() ? Set.<Class<?>>of() : types.classes()) {
+            if (shared.contains(type.getName())
+                    && !config.getObject(Migrations.PATH).containsKey(type.getName())) {
+                LOG.warn(
+                        "[{}] ignored a migration in {} (the group's data uses only those in {}) type={}",
+                        group,
+                        SHARED_MIGRATIONS,
+                        Migrations.PATH,
+                        type.getName());
+            }
+        }
+    }
+
+    /**
+     * Only warns, so that a group still starts if encoding changes only what its initial state's {@code equals}
+     * ignores.
+     */
+    private void warnOfFailingSnapshots(Group<?> group) {
+        try {
+            encodeState(group.machine().initial(), Long.MAX_VALUE);
+        } catch (CodecException e) {
+            LOG.warn(
+                    "[{}] snapshots will fail, because the initial state cannot be stored ({})",
+                    group.name(),
+                    e.getMessage());
+        }
+    }
+
+    /** Extracts the type name from a {@code murmuration-cbor} manifest. */
+    public static String typeOf(String manifest) {
+        return manifest.endsWith(TAGGED) ? manifest.substring(0, manifest.length() - TAGGED.length()) : manifest;
+    }
+
+    @Override
+    public Encoded encode(Object value) {
+        return checked(value, true).encoded();
+    }
+
+    @Override
+    public Object copy(Object value) {
+        return checked(value, true).copy();
+    }
+
+    @Override
+    public Encodings encodeForLog(Object value) {
+        Encoded base = null;
+        String whyNoBase = "";
+        try {
+            ValueEncoder.Checked checked = checked(value, false);
+            if (checked.difference() == null || checked.encoded().serializer() != CborSerializer.IDENTIFIER) {
+                return Encodings.of(checked.encoded());
+            }
+            base = checked.encoded();
+        } catch (CodecException e) {
+            whyNoBase = String.valueOf(e.getMessage());
+        }
+        Encoded tagged = encode(value);
+        if (tagged.equals(base)) {
+            return Encodings.of(tagged);
+        }
+        return new Encodings(
+                new Encoded(tagged.serializer(), tagged.manifest() + TAGGED, tagged.bytes()), base, whyNoBase);
+    }
+
+    @Override
+    public @Nullable Encoded atBaseLevel(Encoded reply) {
+        if (reply.serializer() != CborSerializer.IDENTIFIER || !CborTags.mayOccurIn(reply.bytes())) {
+            return reply;
+        }
+        try {
+            return checked(decode(reply), false).encoded();
+        } catch (CodecException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public int featureLevel(Encoded command) {
+        boolean tagged = command.serializer() == CborSerializer.IDENTIFIER
+                && command.manifest().endsWith(TAGGED);
+        return tagged ? FeatureLevel.TAGGED_ENCODING : FeatureLevel.BASE;
+    }
+
+    private ValueEncoder.Checked checked(Object value, boolean tagged) {
+        ValueEncoder.Checked checked = encoder(value, tagged).encode(value, tagged);
+        Difference difference = checked.difference();
+        if (difference != null && Difference.isFinal(difference)) {
+            throw new CodecException(
+                    "Encoding would change it: " + difference.toString(value) + ".",
+                    null,
+                    difference.fields(value),
+                    checked.encoded());
+        }
+        return checked;
+    }
+
+    private Object copyUnchecked(Object value) {
+        return encoder(value, true).encode(value, true).copy();
+    }
+
+    @Override
+    public boolean knows(Encoded command) {
+        return command.serializer() == CborSerializer.IDENTIFIER
+                ? manifests.canRead(typeOf(command.manifest()))
+                : serializers.contains(command.serializer());
+    }
+
+    @Override
+    public Set<String> types() {
+        return manifests.announced();
+    }
+
+    @Override
+    public Set<String> typeParts() {
+        return typeParts.declared();
+    }
+
+    @Override
+    public Set<String> partsOf(Encoded command) {
+        if (command.serializer() != CborSerializer.IDENTIFIER) {
+            return Set.of(typeOf(command.manifest()));
+        }
+        Set<String> parts = Manifests.needed(typeOf(command.manifest()));
+        typeParts.collect(decode(command), parts);
+        return parts;
+    }
+
+    @Override
+    public boolean isImmutable(Object value) {
+        return Mutability.isImmutable(value);
+    }
+
+    @Override
+    public boolean looksImmutable(Object value) {
+        return Mutability.looksImmutable(value);
+    }
+
+    @Override
+    public boolean isShareable(Object reply) {
+        return Mutability.isConstant(reply);
+    }
+
+    @Override
+    public EncodedState encodeState(Object state, long bytesMax) {
+        Verification<EncodedState> result = encodeAndVerifyState(state, bytesMax, FeatureLevel.LATEST);
+        if (result.failure() != null) {
+            throw new CodecException("The state cannot be stored: " + result.failure() + ".", null);
+        }
+        return result.encoded();
+    }
+
+    @Override
+    public Verification<EncodedState> encodeAndVerifyState(Object state, long bytesMax, int featureLevel) {
+        boolean tagged = featureLevel >= FeatureLevel.TAGGED_ENCODING;
+        ValueEncoder declared = encoder(state, tagged);
+        Verification<EncodedState> result;
+        try {
+            result = verified(declared, state, bytesMax, tagged);
+        } catch (CodecException e) {
+            if (!tagged && !(ClassUtil.getRootCause(e) instanceof Blocks.TooLargeException)) {
+                throw new CodecException(e.getMessage() + "; " + ACTIVATE, e);
+            }
+            return inferred(declared, state, bytesMax).orElseThrow(() -> e);
+        }
+        return result.failure() == null || !tagged
+                ? result
+                : inferred(declared, state, bytesMax).orElse(result);
+    }
+
+    /**
+     * Retries with inferred type arguments. A generic state is first tried as the reply type of the same class, whose
+     * type arguments may differ.
+     */
+    private Optional<Verification<EncodedState>> inferred(ValueEncoder declared, Object state, long bytesMax) {
+        if (!(declared instanceof CborEncoder tried)) {
+            return Optional.empty();
+        }
+        return inferredType(state)
+                .filter(type -> !type.toCanonical().equals(tried.form().type().toCanonical()))
+                .map(type -> verified(new CborEncoder(cbor.form(type), cbor.roundTrip()), state, bytesMax, true));
+    }
+
+    private Optional<JavaType> inferredType(Object state) {
+        Object content = WrapperForms.contentOf(state);
+        if (content != null) {
+            return inferredType(content)
+                    .map(type -> wrappers.of(state.getClass(), type).type());
+        }
+        return encoder(state, true) instanceof CborEncoder own && byDeclaration.containsValue(own.form())
+                ? Optional.ofNullable(stateTypes.infer(state))
+                : Optional.empty();
+    }
+
+    private static Verification<EncodedState> verified(
+            ValueEncoder encoder, Object state, long bytesMax, boolean tagged) {
+        ValueEncoder.CheckedState checked = encoder.encodeState(state, bytesMax, tagged);
+        Difference difference = checked.difference();
+        String failure = null;
+        if (checked.heapTooSmall()) {
+            failure = "the heap of " + (Runtime.getRuntime().maxMemory() >> 20)
+                    + " MiB is too small to decode and verify it; raise -Xmx";
+        } else if (difference != null && difference.severity() != Difference.Severity.CLASS_ONLY) {
+            failure = "decoding changes the state, as " + difference.toString(state) + "; "
+                    + (tagged ? "deploy a version whose state survives encoding" : ACTIVATE);
+        }
+        return new Verification<>(checked.encoded(), failure);
+    }
+
+    @Override
+    public Object decode(Encoded encoded) {
+        try {
+            return encoded.serializer() == CborSerializer.IDENTIFIER
+                    ? formOf(encoded.manifest()).read(encoded.bytes())
+                    : decodeBound(encoded);
+        } catch (CodecException e) {
+            throw e;
+        } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
+            throw undecodable(encoded.serializer(), encoded.manifest(), e);
+        }
+    }
+
+    @Override
+    public Object decodeState(EncodedState encoded) {
+        try {
+            return encoded.serializer() == CborSerializer.IDENTIFIER
+                    ? stateFormOf(encoded.manifest()).read(() -> new BlocksInput(encoded.bytes()), null)
+                    : Codec.super.decodeState(encoded);
+        } catch (CodecException e) {
+            throw e;
+        } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
+            throw undecodable(encoded.serializer(), encoded.manifest(), e);
+        }
+    }
+
+    /** The bytes of a custom serializer are returned unchanged, unless those of an action could show hash order. */
+    @Override
+    public byte[] canonical(Object value, Encoded encoded) {
+        byte[] contents = fingerprints.ofAction(value);
+        if (contents != null) {
+            return contents;
+        }
+        CborMapping form = writerOf(encoded);
+        if (form == null) {
+            return encoded.bytes();
+        }
+        try {
+            return form.canonical(value, encoded.bytes());
+        } catch (IOException e) {
+            throw notCanonical(value, e);
+        }
+    }
+
+    private @Nullable CborMapping writerOf(Encoded encoded) {
+        return encoded.serializer() == CborSerializer.IDENTIFIER ? manifests.writing(typeOf(encoded.manifest())) : null;
+    }
+
+    private static CodecException notCanonical(Object value, IOException cause) {
+        return new CodecException(
+                "A " + value.getClass().getName() + " cannot be encoded in canonical form: " + cause.getMessage(),
+                cause);
+    }
+
+    /** A state with its own Pekko serializer is represented by its bytes, unless hash order could show in them. */
+    @Override
+    public byte[] hashState(Object state, BooleanSupplier cancelled) {
+        ValueEncoder encoder = encoder(state, true);
+        HashedParts parts = new HashedParts(cbor.mapper(), cbor.aliases());
+        try {
+            if (encoder instanceof BoundEncoder own && !parts.mayHoldHashOrder(state.getClass())) {
+                return new Digest()
+                        .text(Serializers.manifestFor(own.serializer(), state))
+                        .bytes(own.serializer().toBinary(state))
+                        .finish();
+            }
+            JavaType declared =
+                    encoder instanceof CborEncoder form ? form.form().type() : TypeFactory.unknownType();
+            return ValueHasher.hash(state, declared, parts, cancelled);
+        } catch (IllegalArgumentException e) {
+            throw new CodecException(String.valueOf(e.getMessage()), e);
+        } catch (StackOverflowError e) {
+            throw new CodecException("it is nested too deeply or has a cycle. Mark back references transient.", e);
+        }
+    }
+
+    @Override
+    public long replyShape() {
+        return replyShape;
+    }
+
+    @Override
+    public long actionShape() {
+        return actionShape;
+    }
+
+    @Override
+    public long fingerprint(Object command, Encoded encoded) {
+        try {
+            return fingerprints.of(command, encoded, writerOf(encoded));
+        } catch (IOException e) {
+            throw notCanonical(command, e);
+        }
+    }
+
+    @Override
+    public long contents(Encoded command) {
+        try {
+            // Only a custom serializer knows which fields of its classes count.
+            return command.serializer() == CborSerializer.IDENTIFIER ? fingerprints.ofContents(decode(command)) : 0;
+        } catch (RuntimeException | StackOverflowError unreadable) {
+            return 0;
+        }
+    }
+
+    private ValueEncoder encoder(Object value, boolean tagged) {
+        if (tagged && escapedText != null && value instanceof String text && EscapingGenerator.needsEscaping(text)) {
+            return new CborEncoder(escapedText, cbor.roundTrip());
+        }
+        Class<?> type = SealedTypes.classOf(value);
+        ValueEncoder known = encoders.get(type);
+        if (known != null) {
+            return known;
+        }
+        Object content = WrapperForms.contentOf(value);
+        return content == null ? encoders.computeIfAbsent(type, this::encoderOf) : wrapperEncoder(type, content);
+    }
+
+    private ValueEncoder wrapperEncoder(Class<?> wrapper, Object content) {
+        if (wrapped.stream().noneMatch(form -> form.type().hasRawClass(wrapper))) {
+            throw unknown(wrapper);
+        }
+        if (encoder(content, false) instanceof CborEncoder own) {
+            return new CborEncoder(wrappers.of(wrapper, own.form().type()), cbor.roundTrip());
+        }
+        if (!WrapperForms.canWrapBound(content.getClass())) {
+            throw new CodecException(WrapperForms.whyNotWrapped("The value", content.getClass()), null);
+        }
+        return new CborEncoder(wrappers.of(wrapper, cbor.mapper().constructType(content.getClass())), cbor.roundTrip());
+    }
+
+    private CborMapping stateFormOf(String manifest) {
+        return escapedText != null && manifest.equals(escapedText.manifest())
+                ? escapedText
+                : manifests.readingState(typeOf(manifest));
+    }
+
+    private CborMapping formOf(String manifest) {
+        return escapedText != null && manifest.equals(escapedText.manifest())
+                ? escapedText
+                : manifests.reading(typeOf(manifest));
+    }
+
+    private Object decodeBound(Encoded encoded) {
+        if (!serializers.contains(encoded.serializer())) {
+            throw new CodecException(
+                    "No command, reply or state of this group is bound to the serializer " + encoded.serializer()
+                            + " (manifest \"" + encoded.manifest() + "\"), so its bytes are not decoded. All nodes"
+                            + " need the same pekko.actor.serialization-bindings.",
+                    null);
+        }
+        Object value = BoundEncoder.decode(serialization, encoded);
+        // A plain loop, because this runs for every reply.
+        for (Class<?> type : bound) {
+            if (type.isInstance(value)) {
+                return value;
+            }
+        }
+        throw unknown(SealedTypes.classOf(value));
+    }
+
+    private ValueEncoder encoderOf(Class<?> type) {
+        CborMapping exact = byClass.get(type);
+        if (exact != null) {
+            return new CborEncoder(exact, cbor.roundTrip());
+        }
+        if (bound.stream().anyMatch(each -> each.isAssignableFrom(type))) {
+            Serializer serializer = bindings.of(type);
+            if (serializer != null && serializers.contains(serializer.identifier())) {
+                return new BoundEncoder(serialization, serializer, cbor.roundTrip());
+            }
+        }
+        List<CborMapping> declared = byDeclaration.entrySet().stream()
+                .filter(each -> each.getKey().getRawClass().isAssignableFrom(type))
+                .map(Map.Entry::getValue)
+                .toList();
+        if (declared.size() > 1) {
+            throw new CodecException(
+                    type.getName() + " is both a " + declared.get(0).manifest() + " and a "
+                            + declared.get(1).manifest()
+                            + ", so the type to encode it as is ambiguous. Wrap it in a record.",
+                    null);
+        }
+        if (declared.isEmpty()) {
+            throw unknown(type);
+        }
+        return new CborEncoder(declared.get(0), cbor.roundTrip());
+    }
+
+    private static CodecException undecodable(int serializer, String manifest, Throwable cause) {
+        String remedy = cause instanceof MismatchedInputException && serializer == CborSerializer.IDENTIFIER
+                ? ". If a type, component or constant was renamed, add its former name to " + Aliases.PATH
+                        + ". For other changes, add a JacksonMigration to " + Migrations.PATH + "."
+                : "";
+        return new CodecException(
+                "Bytes of serializer " + serializer + " and manifest \"" + manifest + "\" cannot be decoded: "
+                        + (cause instanceof Exception ? cause.getMessage() : cause) + remedy,
+                cause);
+    }
+
+    private static CodecException unknown(Class<?> type) {
+        return new CodecException(
+                type.getName()
+                        + " is not a command, reply or state type of this group. Give it a fold, or declare it as the"
+                        + " R of a Command<R>.",
+                null);
+    }
+}

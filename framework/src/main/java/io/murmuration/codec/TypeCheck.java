@@ -1,0 +1,110 @@
+package io.murmuration.codec;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.murmuration.actor.cbor.CborMapping;
+import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.codec.cbor.WriteMode;
+import io.murmuration.core.model.Codec.CodecException;
+import java.io.IOException;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks before a group starts that its types can be encoded. After a {@link TypeWalk}, it encodes and decodes the
+ * initial state and a sample of every type. A type without a sample is checked only by the walk. This check is
+ * deliberately weaker than {@code RoundTrip}, because a failure here stops the whole group from starting, not just one
+ * value.
+ */
+final class TypeCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(TypeCheck.class);
+
+    private final String group;
+    private final GroupTypes types;
+    private final UnaryOperator<Object> throughCodec;
+    private final CborSerializer cbor;
+
+    TypeCheck(String group, GroupTypes types, UnaryOperator<Object> throughCodec, CborSerializer cbor) {
+        this.group = group;
+        this.types = types;
+        this.throughCodec = throughCodec;
+        this.cbor = cbor;
+    }
+
+    /**
+     * Checks a sample of every type.
+     *
+     * @throws IllegalArgumentException for the first type that cannot be encoded and decoded
+     */
+    void run(TypeWalk walk) {
+        types.exact().forEach((type, where) -> trySample(where, type, throughCodec));
+        types.declared().forEach((type, where) -> trySample(where, type, throughCodec));
+        types.bound().forEach((type, where) -> trySample(where, type, throughCodec));
+        types.relayed().forEach((type, where) -> trySample(where, type, throughCodec));
+        walk.families().forEach(this::tryFamily);
+    }
+
+    /**
+     * Checks the initial state.
+     *
+     * @param initial the state machine's initial state
+     * @throws IllegalArgumentException if it cannot be encoded and decoded
+     */
+    void initial(Object initial) {
+        roundTrip("the initial state", initial, throughCodec);
+    }
+
+    private void tryFamily(JavaType family) {
+        CborMapping form = cbor.form(family);
+        TypeFactory factory = cbor.mapper().getTypeFactory();
+        for (Class<?> member : SealedTypes.members(family.getRawClass())) {
+            if (!member.equals(family.getRawClass())) {
+                trySample(
+                        member.getSimpleName() + " as a " + family.getRawClass().getSimpleName(),
+                        factory.constructSpecializedType(family, member),
+                        value -> through(form, value));
+            }
+        }
+    }
+
+    private void trySample(String where, JavaType type, UnaryOperator<Object> trip) {
+        Object sample;
+        try {
+            sample = new SampleValues(cbor.mapper().getTypeFactory()).of(type);
+        } catch (SampleValues.NoSample e) {
+            LOG.debug(
+                    "[{}] skipped the round trip of {} and checked only its Jackson mapping ({})",
+                    group,
+                    where,
+                    e.getMessage());
+            return;
+        }
+        roundTrip(where, sample, trip);
+    }
+
+    private static void roundTrip(String where, Object value, UnaryOperator<Object> trip) {
+        Object back;
+        try {
+            back = trip.apply(value);
+        } catch (CodecException e) {
+            throw new IllegalArgumentException(
+                    where + " does not survive being encoded and decoded. " + e.getMessage(), e);
+        }
+        String difference =
+                SampleComparison.difference(SealedTypes.classOf(value).getSimpleName(), value, back);
+        if (difference != null) {
+            throw new IllegalArgumentException(where + " does not survive being encoded and decoded: " + difference
+                    + ". Make it a record of plain values, or bind it to a Pekko serializer.");
+        }
+    }
+
+    private static Object through(CborMapping form, Object value) {
+        try {
+            return form.read(form.write(value, WriteMode.TAGGED));
+        } catch (IOException e) {
+            throw new CodecException("Jackson failed: " + e.getMessage(), e);
+        }
+    }
+}

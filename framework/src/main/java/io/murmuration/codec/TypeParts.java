@@ -1,0 +1,120 @@
+package io.murmuration.codec;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import io.murmuration.actor.cbor.Aliases;
+import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.actor.cbor.RoundTrip;
+import io.murmuration.codec.cbor.InstanceFields;
+import io.murmuration.codec.cbor.Migration;
+import io.murmuration.codec.cbor.ReachableClasses;
+import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.model.Codec;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Names the parts of types that another version of the application may lack; see {@link Codec#typeParts}. */
+final class TypeParts {
+
+    private final Aliases aliases;
+    private final Set<Class<?>> types;
+
+    /** What precedes the names of each type's parts. */
+    private final Map<Class<?>, String> prefixes = new HashMap<>();
+
+    /**
+     * A migration may rename the parts of any type within its class, and still reads the former ones. Such a type
+     * therefore gets another prefix with each version, so that only members with the same migrations compare its parts.
+     */
+    TypeParts(CborSerializer cbor, Set<Class<?>> types) {
+        this.aliases = cbor.aliases();
+        this.types = types;
+        types.forEach(type -> prefixes.put(type, aliases.stored(type)));
+        for (Migration migration : cbor.migrations().all()) {
+            Set<String> results = new HashSet<>();
+            for (int from = 1; migration.current() > 1 && from <= migration.current(); from++) {
+                results.add(migration.className(from));
+            }
+            String version = "@" + aliases.names(migration.type()).get(0).hashCode() + "." + migration.current();
+            types.stream()
+                    .filter(type -> results.contains(type.getName()))
+                    .flatMap(type -> ReachableClasses.from(cbor.mapper().constructType(type)).stream())
+                    .distinct()
+                    .forEach(type -> prefixes.computeIfPresent(type, (any, prefix) -> prefix + version));
+        }
+    }
+
+    /** The constants, permitted classes and components of the types, with their aliases. */
+    Set<String> declared() {
+        Set<String> parts = new HashSet<>();
+        for (Class<?> type : types) {
+            List<String> names = new ArrayList<>();
+            if (hasJacksonAnnotations(type)) {
+                continue;
+            }
+            if (type.isEnum() || type.isRecord()) {
+                Aliases.partsOf(type).forEach(part -> names.addAll(aliases.names(type, part)));
+            } else if (SealedTypes.isFamily(type)) {
+                SealedTypes.members(type).forEach(member -> names.addAll(aliases.memberNames(member)));
+            } else {
+                continue;
+            }
+            parts.add(name(type, ""));
+            names.forEach(part -> parts.add(name(type, part)));
+        }
+        return Set.copyOf(parts);
+    }
+
+    /** Annotations may rename parts or ignore unknown ones, so their Java names say nothing about the bytes. */
+    private static boolean hasJacksonAnnotations(Class<?> type) {
+        return !InstanceFields.isJdk(type)
+                && Stream.<AnnotatedElement>concat(Stream.of(type), Stream.of(type.getDeclaredFields()))
+                        .flatMap(element -> Stream.of(element.getAnnotations()))
+                        .anyMatch(
+                                annotation -> annotation.annotationType().isAnnotationPresent(JacksonAnnotation.class));
+    }
+
+    /** Adds the parts that a value uses. An empty {@code Optional} component is not written, so it is not used. */
+    void collect(@Nullable Object value, Set<String> into) {
+        if (value instanceof Optional<?> optional) {
+            collect(optional.orElse(null), into);
+        } else if (value instanceof Map<?, ?> map) {
+            collect(map.keySet(), into);
+            collect(map.values(), into);
+        } else if (value instanceof Collection<?> elements) {
+            elements.forEach(element -> collect(element, into));
+        } else if (value instanceof Object[] array) {
+            collect(Arrays.asList(array), into);
+        } else if (value instanceof Enum || value instanceof Record) {
+            Class<?> type = SealedTypes.classOf(value);
+            SealedTypes.familiesOf(type)
+                    .forEach(family ->
+                            into.add(name(family, aliases.memberNames(type).get(0))));
+            if (value instanceof Enum<?> constant) {
+                into.add(name(type, aliases.stored(type, constant.name())));
+                return;
+            }
+            for (Field field : InstanceFields.of(type).readable()) {
+                Object component = InstanceFields.read(field, value);
+                if (!RoundTrip.isEmptyOptional(component)) {
+                    into.add(name(type, aliases.stored(type, field.getName())));
+                    collect(component, into);
+                }
+            }
+        }
+    }
+
+    private String name(Class<?> type, String part) {
+        return (prefixes.containsKey(type) ? prefixes.get(type) : aliases.stored(type)) + Codec.PART_SEPARATOR + part;
+    }
+}

@@ -1,0 +1,57 @@
+package io.murmuration.codec;
+
+import io.murmuration.codec.cbor.Difference;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes values of one class, and compares each with its decoded copy. Thread-safe. */
+interface ValueEncoder {
+
+    /**
+     * A value's bytes, and what they decode to.
+     *
+     * @param difference how the copy differs from the value, or null
+     */
+    record Checked(Encoded encoded, Object copy, @Nullable Difference difference) {}
+
+    /**
+     * A state's bytes, and the result of its verification.
+     *
+     * @param difference how the decoded copy differs from the state, or null
+     * @param heapTooSmall whether verification was abandoned for lack of heap
+     */
+    record CheckedState(EncodedState encoded, @Nullable Difference difference, boolean heapTooSmall) {}
+
+    /**
+     * Encodes a command, query or reply.
+     *
+     * @param tagged whether the tagged encoding may be used
+     * @throws Codec.CodecException if it cannot be encoded, or its bytes cannot be decoded
+     */
+    Checked encode(Object value, boolean tagged);
+
+    /** Like {@link #encode}, for a state of at most {@code bytesMax} bytes. */
+    CheckedState encodeState(Object state, long bytesMax, boolean tagged);
+
+    /** What {@link #attempt} runs. */
+    @FunctionalInterface
+    interface Step<T> {
+        T run() throws Exception;
+    }
+
+    /** Runs code that calls the user's constructors and serializers, which may throw anything. */
+    static <T> T attempt(Object value, String failure, Step<T> step) {
+        try {
+            return step.run();
+        } catch (Codec.CodecException e) {
+            throw e;
+        } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
+            throw new Codec.CodecException(
+                    "A " + value.getClass().getName() + " " + failure + ": "
+                            + (e.getMessage() == null ? e : e.getMessage()),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,306 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.leader.LeaderPort.Attempt;
+import io.murmuration.core.apply.tables.EffectBacklog;
+import io.murmuration.core.apply.tables.ReplyLimits;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.Relayed;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the first effect of each key while this node leads. The next one starts only when the completion of its
+ * predecessor has been applied, so no later leader goes back to an earlier effect. Not replicated, and not thread-safe.
+ *
+ * <p>Bounded by the backlog's keys. Retries use at most half of the concurrency, so that effects that hang cannot
+ * starve new ones. {@link Relayed} effects use none of it: {@link Receivers} schedules them.
+ */
+final class Deliveries {
+    /** One attempt in this many does not say how full the backlog is, which a receiver below level 4 refuses. */
+    private static final int PLAIN_ATTEMPT_EVERY = 4;
+
+    private final DeliveryLimits limits;
+    private final MachineOptions.Backlog backlogLimit;
+    private final LeaderPort port;
+    /** Null if the state machine has no relayed effects. */
+    private final @Nullable Codec codec;
+
+    private final Receivers<Head> receivers;
+    private final Map<String, Head> heads = new HashMap<>();
+    private final ArrayDeque<Head> fresh = new ArrayDeque<>(0);
+    private final PriorityQueue<Head> retries =
+            new PriorityQueue<>(1, (one, other) -> Long.signum(one.deadline - other.deadline));
+    /** By attempt id, which is also the order of their deadlines. */
+    private final Map<Long, Head> running = new LinkedHashMap<>();
+    /** The heads whose last attempt failed, in the order of their first failure. */
+    private final Set<Head> failing = new LinkedHashSet<>();
+
+    private @Nullable EffectBacklog backlog;
+    private int runningRetries;
+    private long attempts;
+    private long failures;
+
+    /** The first effect of a key. */
+    private static final class Head {
+        final ManagedState.Effect effect;
+
+        /** The name of its key. */
+        final String queue;
+        /** Null unless the effect is relayed. */
+        final @Nullable String receiver;
+
+        long attempt;
+        int attempts;
+        /** When the running attempt times out, or the next one starts. */
+        long deadline;
+
+        long fill;
+        String error = "";
+        boolean performed;
+        boolean succeeded;
+
+        Head(ManagedState.Effect effect, String queue, @Nullable String receiver) {
+            this.queue = queue;
+            this.receiver = receiver;
+            this.effect = effect;
+        }
+
+        Attempt attempt() {
+            return new Attempt(attempt, effect, attempts, fill, error, performed);
+        }
+
+        ManagedView.Failing failing() {
+            return new ManagedView.Failing(queue, effect.value().manifest(), effect.id(), attempts, error);
+        }
+    }
+
+    Deliveries(Blueprint<?> blueprint, DeliveryLimits limits, LeaderPort port) {
+        boolean relays = blueprint.machine().commands().stream().anyMatch(Relayed.class::isAssignableFrom);
+        this.codec = relays ? blueprint.codec() : null;
+        this.receivers = new Receivers<>(limits);
+        this.limits = limits;
+        this.backlogLimit = blueprint.machine().options().backlog();
+        this.port = port;
+    }
+
+    void begin(EffectBacklog effects) {
+        backlog = effects;
+        effects.listen(key -> firstChanged(key, effects.first(key)));
+    }
+
+    /** Abandons all attempts. The next leader repeats them. */
+    void end() {
+        if (backlog != null) {
+            backlog.listen(null);
+            backlog = null;
+        }
+        running.values().forEach(head -> port.abandon(head.attempt()));
+        running.clear();
+        heads.clear();
+        fresh.clear();
+        retries.clear();
+        receivers.clear();
+        failing.clear();
+        runningRetries = 0;
+    }
+
+    private void firstChanged(String queue, ManagedState.@Nullable Effect first) {
+        Head former = heads.get(queue);
+        if (former != null && first != null && former.effect.id().equals(first.id())) {
+            // An operator asks for a retry.
+            if (!former.succeeded && !running.containsKey(former.attempt)) {
+                withdraw(former);
+                enqueue(former);
+            }
+            return;
+        }
+        failing.remove(heads.remove(queue));
+        if (former != null && !former.succeeded) {
+            withdraw(former);
+        }
+        if (first != null) {
+            Head head = new Head(first, queue, receiverOf(first));
+            heads.put(queue, head);
+            enqueue(head);
+        }
+    }
+
+    private void enqueue(Head head) {
+        if (head.receiver == null) {
+            fresh.add(head);
+        } else {
+            receivers.add(head.receiver, head);
+        }
+    }
+
+    /** Ends a head's attempt or its wait. Takes linear time, but only an operator causes it. */
+    private void withdraw(Head head) {
+        if (finish(head.attempt) != null) {
+            port.abandon(head.attempt());
+            if (head.receiver != null) {
+                receivers.answered(head.receiver);
+            }
+        } else if (head.receiver != null) {
+            receivers.remove(head.receiver, head);
+        } else {
+            fresh.remove(head);
+            retries.remove(head);
+        }
+    }
+
+    private @Nullable String receiverOf(ManagedState.Effect effect) {
+        try {
+            return codec != null && codec.decode(effect.value()) instanceof Relayed<?> relayed
+                    ? relayed.receiver()
+                    : null;
+        } catch (RuntimeException undecodable) {
+            return null; // its attempts fail with the same exception, and report it
+        }
+    }
+
+    /** Ends the attempts that have timed out, and starts those that may start. */
+    void step(long now) {
+        int timedOut = 0;
+        for (Head head = oldestRunning(); head != null && Deadline.due(head.deadline, now); head = oldestRunning()) {
+            timedOut += head.receiver == null ? 1 : 0;
+            port.abandon(head.attempt());
+            String error = "its handler did not complete within " + limits.timeoutNanos() / 1_000_000 + " ms";
+            failed(head.attempt, error, head.receiver == null ? null : new Relayed.Unavailable(error, false), now);
+        }
+        for (Head head = receivers.next(now); head != null; head = receivers.next(now)) {
+            start(head, now);
+        }
+        while (mayRetry() && Deadline.due(retries.element().deadline, now)) {
+            start(retries.remove(), now);
+        }
+        while (hasRoom() && !fresh.isEmpty()) {
+            // The oldest are likely to hang like their predecessors, so the newest gets the place of a timeout.
+            start(timedOut-- > 0 ? fresh.removeLast() : fresh.remove(), now);
+        }
+    }
+
+    long wakeAt() {
+        Head oldest = oldestRunning();
+        return Deadline.earlier(
+                Deadline.earlier(oldest == null ? Deadline.NEVER : oldest.deadline, receivers.wakeAt()),
+                mayRetry() ? retries.element().deadline : Deadline.NEVER);
+    }
+
+    private boolean hasRoom() {
+        return running.size() - receivers.running() < limits.concurrency();
+    }
+
+    private boolean mayRetry() {
+        return !retries.isEmpty() && hasRoom() && runningRetries < Math.max(1, limits.concurrency() / 2);
+    }
+
+    private @Nullable Head oldestRunning() {
+        return running.isEmpty() ? null : running.values().iterator().next();
+    }
+
+    private void start(Head head, long now) {
+        runningRetries += head.attempts > 0 && head.receiver == null ? 1 : 0;
+        head.attempts = Math.min(head.attempts, Integer.MAX_VALUE - 1) + 1;
+        head.attempt = ++attempts;
+        head.deadline = Deadline.after(now, limits.timeoutNanos());
+        long fill = head.receiver == null || backlog == null || head.attempts % PLAIN_ATTEMPT_EVERY == 1
+                ? 0
+                : backlog.fill(head.queue, backlogLimit);
+        head.fill = fill > EffectBacklog.FULL ? fill : 0;
+        running.put(head.attempt, head);
+        port.deliver(head.attempt());
+    }
+
+    /** Returns the entry that records a successful attempt, or null if the attempt was abandoned. */
+    Payload.@Nullable EffectCompleted succeeded(long attempt, @Nullable Encoded result) {
+        Head head = finish(attempt);
+        if (head == null) {
+            return null;
+        }
+        if (head.receiver != null) {
+            receivers.answered(head.receiver);
+        }
+        head.succeeded = true;
+        failing.remove(head);
+        return new Payload.EffectCompleted(head.queue, head.effect.id(), result);
+    }
+
+    void failed(long attempt, String error, @Nullable Throwable cause, long now) {
+        Head head = finish(attempt);
+        if (head == null) {
+            return;
+        }
+        if (head.receiver != null && cause instanceof Relayed.Unavailable why) {
+            unavailable(head, head.receiver, why, now);
+            return;
+        }
+        failures++;
+        head.performed |= cause instanceof LeaderPort.ResultRefused;
+        head.error = ReplyLimits.truncated(error);
+        head.deadline = Deadline.after(
+                now, limits.backoffNanos(head.attempts, head.effect.id().hashCode()));
+        failing.add(head);
+        if (head.receiver == null) {
+            retries.add(head);
+        } else {
+            receivers.answered(head.receiver);
+            receivers.addAt(head.deadline, head.receiver, head);
+        }
+        port.report(
+                "an effect will be retried (" + head.error + ") type="
+                        + head.effect.value().manifest() + " id=" + head.effect.id() + " attempt=" + head.attempts,
+                cause);
+    }
+
+    private void unavailable(Head head, String receiver, Relayed.Unavailable why, long now) {
+        head.error = ReplyLimits.truncated(String.valueOf(why.getMessage()));
+        failing.add(head);
+        receivers.unavailable(receiver, head, now);
+        if (!why.isPlanned()) {
+            failures++;
+            if (receivers.mayReport(receiver, now)) {
+                port.report("commands wait for their receiver (" + head.error + ") receiver=" + receiver, null);
+            }
+        }
+    }
+
+    /** Shows an effect as failing while Log refuses its completion. */
+    void notLogged(Payload.EffectCompleted completed, String why) {
+        Head head = heads.get(completed.key());
+        if (head != null && head.effect.id().equals(completed.id())) {
+            head.error = "its completion cannot be logged, because " + why;
+            failing.add(head);
+        }
+    }
+
+    private @Nullable Head finish(long attempt) {
+        Head head = running.remove(attempt);
+        if (head != null && head.attempts > 1 && head.receiver == null) {
+            runningRetries--;
+        }
+        return head;
+    }
+
+    ManagedView.Delivering view() {
+        Head first = failing.isEmpty() ? null : failing.iterator().next();
+        return new ManagedView.Delivering(
+                running.size(), attempts, failures, failing.size(), first == null ? null : first.failing());
+    }
+
+    List<ManagedView.Failing> failing() {
+        return failing.stream().map(Head::failing).toList();
+    }
+}

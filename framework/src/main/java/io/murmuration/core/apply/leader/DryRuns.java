@@ -1,0 +1,192 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.BacklogFull;
+import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.RelayTooLarge;
+import io.murmuration.core.apply.TimerMustWait;
+import io.murmuration.core.apply.tables.ReplyLimits;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Folds the leader's next entries on a copy of the state, before they are appended, and decides which are aborted or
+ * held. Not thread-safe.
+ *
+ * <p>Deciding after the commit would be unsafe. A new leader whose fold throws cannot know whether its predecessor, on
+ * another release, has acknowledged the command; and a follower whose fold does not throw would serve reads of a
+ * command that is then rejected.
+ */
+final class DryRuns {
+    /** Below feature level 5. No caller reads the reason, and a timer may be postponed many times. */
+    private static final Reply.Aborted POSTPONED = new Reply.Aborted(Cause.BACKLOG_FULL, "");
+
+    private final Blueprint<?> blueprint;
+    private final AppliedState<?> committed;
+    private final int commandBytesMax;
+    private final LeaderPort port;
+    private @Nullable DryRun request;
+    private @Nullable DryRunCopy copy;
+    private boolean copying;
+
+    /** A copy whose application state an aborted fold may have modified. The rest of it is intact. */
+    private @Nullable AppliedState<?> tainted;
+
+    DryRuns(Blueprint<?> blueprint, AppliedState<?> committed, int commandBytesMax, LeaderPort port) {
+        this.blueprint = blueprint;
+        this.committed = committed;
+        this.commandBytesMax = commandBytesMax;
+        this.port = port;
+    }
+
+    /** Replaces any earlier request, which Log no longer waits for. */
+    void requested(DryRun next) {
+        request = next;
+        if (!next.continues()) {
+            copy = null;
+            tainted = null;
+        }
+    }
+
+    void end() {
+        request = null;
+        tainted = null;
+        copy = null;
+    }
+
+    boolean isCopying() {
+        return copying;
+    }
+
+    void copied(DryRunCopy result) {
+        copying = false;
+        copy = request == null ? null : result;
+        if (result.failure != null) {
+            port.report(
+                    "commands are logged without a dry run (the state cannot be copied; make it immutable)",
+                    result.failure);
+        }
+    }
+
+    /** Answers the request if possible. A new copy needs the whole log to be applied. */
+    void step() {
+        DryRun next = request;
+        if (next == null || copying) {
+            return;
+        }
+        if (copy != null && copy.state != null && copy.state.applied().index() != next.previous()) {
+            copy = null;
+        }
+        if (copy != null) {
+            request = null;
+            port.dryRunEnded(
+                    copy.state == null
+                            ? next.result(next.entries().size(), Map.of())
+                            : run(next, copy.state, copy.mutable));
+        } else if (committed.applied().index() == next.previous()) {
+            copying = true;
+            port.copy(job());
+        }
+    }
+
+    private Supplier<DryRunCopy> job() {
+        AppliedState<?> rest = tainted;
+        tainted = null;
+        if (rest != null && rest.applied().equals(committed.applied())) {
+            Object original = committed.state();
+            return () -> DryRunCopy.completing(original, blueprint.codec(), () -> rest);
+        }
+        Image<?> image = committed.image();
+        return () -> DryRunCopy.of(blueprint, image, commandBytesMax);
+    }
+
+    private DryRun.Result run(DryRun next, AppliedState<?> state, boolean mutable) {
+        Map<Long, Payload> replaced = new HashMap<>();
+        int count = 0;
+        while (count < next.entries().size() && copy != null) {
+            Entry entry = next.entries().get(count++);
+            Payload decision = decide(entry, state);
+            if (decision != null) {
+                replaced.put(entry.index(), decision);
+                state.fold(new Entry(entry.id(), entry.timeMillis(), decision), null);
+                // The aborted fold may have modified the copy. An empty state can also have become mutable since.
+                if (mutable || !blueprint.codec().looksImmutable(state.state())) {
+                    copy = null;
+                    tainted = state;
+                }
+            }
+        }
+        return next.result(count, replaced);
+    }
+
+    /** Returns what to log in place of the entry, or null if it is logged as it is. */
+    private @Nullable Payload decide(Entry entry, AppliedState<?> state) {
+        Payload payload = entry.payload();
+        try {
+            state.fold(entry, null);
+            return null;
+        } catch (TimerMustWait waits) {
+            return new Payload.Held(payload, new ManagedState.Parked(waits.queue));
+        } catch (BacklogFull full) {
+            if (payload instanceof Payload.Tick) {
+                return new Payload.Aborted(payload, POSTPONED);
+            }
+            return aborted(
+                    payload,
+                    Cause.BACKLOG_FULL,
+                    "The command was not applied, because it emits an effect and " + full.getMessage()
+                            + " Retry later. Replica.explain() on the leader names an effect that is failing.");
+        } catch (RelayTooLarge large) {
+            return aborted(payload, Cause.FOLD_THREW, String.valueOf(large.getMessage()));
+        } catch (FoldFailed failure) {
+            Payload decision =
+                    blueprint.machine().options().rejectsOnException() ? rejected(entry, state, failure) : null;
+            if (decision == null) {
+                // The replicas stop at this entry, as they do without a dry run.
+                copy = null;
+            }
+            return decision;
+        }
+    }
+
+    private @Nullable Payload rejected(Entry entry, AppliedState<?> state, FoldFailed failure) {
+        Throwable cause = Objects.requireNonNull(failure.getCause());
+        ManagedState.Timer timer = state.holdsTimers()
+                ? state.timerOf(entry.payload(), state.time().at(entry.timeMillis()))
+                : null;
+        String unreadable =
+                timer == null ? null : UnreadableValues.whyNot(timer, blueprint.machine(), blueprint.codec());
+        if (unreadable != null) {
+            port.report(
+                    "sets a timer aside (this release cannot read its command) command=" + failure.command() + " index="
+                            + entry.index(),
+                    cause);
+            return new Payload.Held(entry.payload(), new ManagedState.SetAside(unreadable));
+        }
+        if (!failure.foldThrew()) {
+            return null;
+        }
+        port.report(
+                "rejects a command (its fold threw) command=" + failure.command() + " index=" + entry.index(), cause);
+        return aborted(
+                entry.payload(),
+                Cause.FOLD_THREW,
+                ReplyLimits.truncated(
+                        "The fold for " + failure.command() + " threw " + FoldFailed.describe(cause) + "."));
+    }
+
+    private static Payload aborted(Payload original, Cause cause, String why) {
+        return new Payload.Aborted(original, new Reply.Aborted(cause, why));
+    }
+}

@@ -1,0 +1,57 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The operations that {@link LeaderTasks} needs from its driver. None of them may call back before it returns. */
+public interface LeaderPort {
+    /** Asks Log to report this node's leadership, now and at every change, to {@link LeaderTasks#leads}. */
+    void followLeadership();
+
+    /**
+     * Asks Log to append entries if it still leads this term. It may refuse them through {@link LeaderTasks#refused}.
+     */
+    void append(long term, List<Payload> payloads);
+
+    /** Starts an attempt, whose result goes to {@link LeaderTasks#delivered}. */
+    void deliver(Attempt attempt);
+
+    /** Gives up an attempt whose result is no longer wanted. */
+    void abandon(Attempt attempt);
+
+    /** Runs a job in the background, and passes its result to {@link LeaderTasks#copied}. */
+    void copy(Supplier<DryRunCopy> job);
+
+    /** Sends the result of a dry run to Log. */
+    void dryRunEnded(DryRun.Result result);
+
+    /** Logs a problem for the operator. Repeated reports may be dropped. */
+    void report(String sentence, @Nullable Throwable cause);
+
+    /**
+     * One attempt to deliver an effect.
+     *
+     * @param id identifies the attempt within this Machine
+     * @param effect the effect
+     * @param number counts this leader's attempts for the effect, from 1
+     * @param fill for a relayed effect, its {@code Relayed#senderFill}
+     * @param lastError why the previous attempt has failed, as a clause; empty for the first
+     * @param performed whether an earlier attempt has ended with a {@link ResultRefused}, so that it must not be given
+     *     up
+     */
+    record Attempt(long id, ManagedState.Effect effect, int number, long fill, String lastError, boolean performed) {}
+
+    /** The handler has performed the effect, but its result cannot be logged. */
+    final class ResultRefused extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        /** Has no stack trace. */
+        public ResultRefused(String why, @Nullable Throwable cause) {
+            super(why, cause, false, false);
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.MachineOptions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link Machine} does only while its node leads: dry runs, ticks for timers, the delivery of effects, and
+ * logging its retention of idempotency keys. It changes replicated state only by asking Log to append entries. Not
+ * thread-safe.
+ *
+ * <p>All but dry runs wait until the leader's first entry is applied, because until then the state may lack the firings
+ * and completions of earlier leaders. A Machine that uses none of this exchanges no message with Log about it.
+ */
+public final class LeaderTasks {
+    /** The pause before entries that Log has refused are requested again. */
+    static final long RETRY_NANOS = 1_000_000_000;
+
+    private static final Payload TICK = new Payload.Tick();
+
+    private final Machine<?> machine;
+    private final AppliedState<?> state;
+    private final MachineOptions options;
+    private final ManagedState.Retention retention;
+    private final LeaderPort port;
+    private final DryRuns dryRuns;
+    private final Deliveries deliveries;
+    private final ManagedObserver observer;
+    /** Bounded by the outstanding firings and the backlog's keys. */
+    private final List<Payload> unsent = new ArrayList<>(0);
+
+    private final List<Payload> refused = new ArrayList<>(0);
+    private long retryAt = Deadline.NEVER;
+    private boolean followsLeadership;
+    /** The term that this node leads, or 0. */
+    private long term;
+    /** Not null while the tasks run. */
+    private @Nullable TickSchedule ticks;
+
+    private @Nullable ResumeSchedule resumes;
+
+    /** Creates the tasks of a Machine, which must be used on the same thread. */
+    public LeaderTasks(Machine<?> machine, DeliveryLimits limits, LeaderPort port) {
+        this.machine = machine;
+        this.state = machine.appliedState();
+        this.options = machine.blueprint().machine().options();
+        this.retention = new ManagedState.Retention(
+                options.retention().time().toMillis(), options.retention().bytes());
+        this.port = port;
+        this.dryRuns = new DryRuns(machine.blueprint(), state, limits.commandBytesMax(), port);
+        this.deliveries = new Deliveries(machine.blueprint(), limits, port);
+        this.observer = new ManagedObserver(state, options, limits);
+    }
+
+    /** {@return whether {@link #step} has anything to do; cheap, and false for a state machine that uses no task} */
+    public boolean isNeeded() {
+        ManagedTables tables = state.managed();
+        return followsLeadership
+                || options.needsDryRun()
+                || tables.timers.count() > 0
+                || tables.effects.count() > 0
+                || !retention.equals(tables.keys.retention());
+    }
+
+    /** Log reports the term that this node leads, or 0. */
+    public void leads(long leading) {
+        if (leading != term) {
+            if (term != 0) {
+                dryRuns.end();
+            }
+            stop();
+            term = leading;
+        }
+    }
+
+    /** Ends all tasks, because leadership has ended, a snapshot has replaced the state, or the replica stops. */
+    public void stop() {
+        deliveries.end();
+        ticks = null;
+        if (resumes != null) {
+            resumes.end();
+            resumes = null;
+        }
+        unsent.clear();
+        refused.clear();
+        retryAt = Deadline.NEVER;
+    }
+
+    /** Log requests a dry run. */
+    public void dryRun(DryRun request) {
+        dryRuns.requested(request);
+    }
+
+    /** The job of {@link LeaderPort#copy} has ended. Returns the Machine's effects, because folding resumes. */
+    public List<Effect> copied(DryRunCopy copy) {
+        dryRuns.copied(copy);
+        return machine.pauseForCopy(false);
+    }
+
+    /** An attempt has succeeded. The result is the handler's command, or null. */
+    public void delivered(long attempt, @Nullable Encoded result) {
+        Payload completed = deliveries.succeeded(attempt, result);
+        if (completed != null) {
+            unsent.add(completed);
+        }
+    }
+
+    /** An attempt has failed. The error is a clause. */
+    public void notDelivered(long attempt, String error, @Nullable Throwable cause, long now) {
+        deliveries.failed(attempt, error, cause, now);
+    }
+
+    /** Log has not appended these entries of {@link LeaderPort#append}. The reason is a clause. */
+    public void refused(long requestedIn, List<Payload> payloads, String why, long now) {
+        if (requestedIn != term || ticks == null) {
+            return;
+        }
+        retryAt = refused.isEmpty() ? Deadline.after(now, RETRY_NANOS) : retryAt;
+        refused.addAll(payloads);
+        for (Payload payload : payloads) {
+            if (payload instanceof Payload.EffectCompleted completed) {
+                deliveries.notLogged(completed, why);
+            }
+        }
+    }
+
+    /**
+     * Does what is due. Called after every message of the Machine, and at {@link #wakeAt}.
+     *
+     * @param now the monotonic clock
+     * @param millis the wall clock, from which Log takes its timestamps
+     */
+    public void step(long now, long millis) {
+        if (!followsLeadership) {
+            followsLeadership = true;
+            port.followLeadership();
+        }
+        if (!machine.hasState()) {
+            return;
+        }
+        dryRuns.step();
+        if (dryRuns.isCopying()) {
+            machine.pauseForCopy(true);
+        }
+        if (ticks == null
+                && term != 0
+                && state.applied().term() == term
+                && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
+            ticks = new TickSchedule(state);
+            resumes = new ResumeSchedule(state, options.backlog());
+            deliveries.begin(state.managed().effects);
+            if (!retention.equals(state.managed().keys.retention())) {
+                unsent.add(new Payload.RetentionSet(retention));
+            }
+        }
+        if (ticks != null && resumes != null) {
+            unsent.addAll(resumes.step());
+            unsent.addAll(Collections.nCopies(ticks.step(now, millis), TICK));
+            deliveries.step(now);
+            send(now);
+        }
+        observer.step(ticks != null, dryRuns.isCopying(), deliveries.view(), now);
+    }
+
+    private void send(long now) {
+        if (Deadline.due(retryAt, now)) {
+            retryAt = Deadline.NEVER;
+            unsent.addAll(refused);
+            refused.clear();
+        }
+        if (!unsent.isEmpty()) {
+            port.append(term, List.copyOf(unsent));
+            unsent.clear();
+        }
+    }
+
+    /** {@return when {@link #step} must be called, on the monotonic clock; {@link Deadline#NEVER} for never} */
+    public long wakeAt() {
+        return ticks == null
+                ? Deadline.NEVER
+                : Deadline.earlier(Deadline.earlier(ticks.wakeAt(), retryAt), deliveries.wakeAt());
+    }
+
+    /** {@return a view at the given monotonic and wall-clock time} */
+    public ManagedView view(long now, long millis) {
+        return observer.view(deliveries.view(), now, millis);
+    }
+
+    /** The job of {@link UnreadableValues#check} has ended. Returns what it has found that is still stored. */
+    public UnreadableValues.Counts checked(UnreadableValues result) {
+        return observer.checked(result);
+    }
+
+    /** {@return the effects whose last attempt on this leader has failed; takes linear time} */
+    public List<ManagedView.Failing> failing() {
+        return deliveries.failing();
+    }
+
+    /** {@return an entry that would fire a parked timer now, or null; for a Machine that never leads} */
+    public Payload.@Nullable Resume resumable() {
+        ManagedTables tables = state.managed();
+        return tables.timers.queues().stream()
+                .filter(queue -> tables.effects.whyFull(queue, options.backlog()) == null)
+                .findFirst()
+                .map(Payload.Resume::new)
+                .orElse(null);
+    }
+
+    /** {@return what this Machine has done as leader, as of the last {@link #step}} */
+    public LeaderCounts counts() {
+        return observer.counts();
+    }
+}

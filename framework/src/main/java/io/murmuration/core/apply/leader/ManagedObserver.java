@@ -1,0 +1,136 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.apply.tables.EffectBacklog;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.MachineOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures how long a Machine's timers and effects have made no progress, and counts its work as leader. It measures
+ * what this replica has seen, because the log's timestamps would make everything look late after downtime. It changes
+ * nothing and decides nothing. Not thread-safe.
+ */
+final class ManagedObserver {
+    /** Finding the oldest effect visits every key, so {@link #step} does it rarely. */
+    private static final long SCAN_EVERY_MILLIS = 1_000;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final AppliedState<?> state;
+    private final MachineOptions options;
+    /** One attempt may take the whole timeout and still succeed. */
+    private final long stuckAfterMillis;
+
+    private LeaderCounts counts = LeaderCounts.NONE;
+    private boolean led;
+    private long fired;
+    private long exceptions;
+
+    private long term;
+    private long termSince;
+    private boolean copying;
+    private long copyingSince;
+
+    private ManagedState.@Nullable Effect oldest;
+    private String oldestQueue = "";
+    private long oldestSince;
+    private long scannedAt;
+    private UnreadableValues unreadable = new UnreadableValues(0);
+
+    ManagedObserver(AppliedState<?> state, MachineOptions options, DeliveryLimits limits) {
+        this.state = state;
+        this.options = options;
+        this.stuckAfterMillis = 2 * (limits.timeoutNanos() / 1_000_000);
+    }
+
+    /**
+     * Called after each step of the {@link LeaderTasks}.
+     *
+     * @param leads whether they run, so that the next entries are this leader's own
+     * @param copies whether the state is being copied for dry runs
+     * @param now the monotonic clock
+     */
+    void step(boolean leads, boolean copies, ManagedView.Delivering delivering, long now) {
+        long millis = Math.floorDiv(now, NANOS_PER_MILLI);
+        counts = new LeaderCounts(
+                counts.fired() + (led ? state.fired() - fired : 0),
+                counts.exceptions() + (led ? state.exceptions() - exceptions : 0),
+                delivering.attempts(),
+                delivering.failures());
+        led = leads;
+        fired = state.fired();
+        exceptions = state.exceptions();
+
+        copyingSince = copying ? copyingSince : millis;
+        copying = copies;
+        if (state.applied().term() != term) {
+            term = state.applied().term();
+            termSince = millis;
+        }
+        EffectBacklog effects = state.managed().effects;
+        if (oldest == null || !oldest.equals(effects.first(oldestQueue))) {
+            oldest = null;
+            oldestSince = millis;
+            if (effects.count() > 0 && Math.abs(millis - scannedAt) >= SCAN_EVERY_MILLIS) {
+                oldest = effects.oldest();
+                oldestQueue = oldest == null ? "" : ManagedState.nameOf(oldest.key());
+                scannedAt = millis;
+            }
+        }
+    }
+
+    LeaderCounts counts() {
+        return counts;
+    }
+
+    /** Returns what the tables still hold of a check's result. That of an earlier state is ignored. */
+    UnreadableValues.Counts checked(UnreadableValues result) {
+        if (result.index() < unreadable.index()) {
+            return UnreadableValues.Counts.NONE;
+        }
+        unreadable = result;
+        return result.in(state.managed());
+    }
+
+    ManagedView view(ManagedView.Delivering delivering, long now, long wallClock) {
+        long millis = Math.floorDiv(now, NANOS_PER_MILLI);
+        long elapsed = state.time().at(wallClock).elapsedMillis();
+        ManagedTables tables = state.managed();
+        ManagedState.Timer timer = tables.timers.first();
+        ManagedState.Effect effect = tables.effects.oldest();
+        ManagedState.Key key = tables.keys.oldest();
+        oldest = effect;
+        long termMillis = term == 0 ? 0 : Math.max(0, millis - termSince);
+        long unmoved = effect == null ? 0 : Math.min(termMillis, millis - oldestSince);
+        return new ManagedView(
+                tables.version,
+                options.version(),
+                state.members().featureLevel(),
+                tables.timers.count(),
+                timer == null ? 0 : Math.max(0, elapsed - timer.dueMillis()),
+                state.fired(),
+                tables.effects.count(),
+                tables.effects.bytes(),
+                effect == null ? 0 : effect.ageMillis(elapsed, wallClock),
+                delivering,
+                tables.keys.count(),
+                tables.keys.bytes(),
+                key == null ? 0 : state.time().elapsedMillis() - key.elapsedMillis(),
+                state.exceptions(),
+                !options.effects().isEmpty(),
+                options.rejectsOnException(),
+                new ManagedView.Waits(
+                        term,
+                        termMillis,
+                        unmoved < stuckAfterMillis ? 0 : unmoved,
+                        copying ? Math.max(0, millis - copyingSince) : -1,
+                        tables.effects.whyAnyFull(options.backlog())),
+                new ManagedView.Blocked(
+                        tables.timers.parkedCount(),
+                        tables.timers.setAside().size(),
+                        tables.timers.setAside().stream().findFirst().orElse(null),
+                        unreadable.in(tables)));
+    }
+}

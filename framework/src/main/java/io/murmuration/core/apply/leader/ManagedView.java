@@ -1,0 +1,131 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.model.ManagedState;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes a Machine's timers, effects and idempotency keys, for metrics and {@code explain()}. Counters start at 0
+ * with each Machine, and include replayed entries.
+ *
+ * @param version the active machine version
+ * @param supportedVersion the version that this node's state machine declares
+ * @param featureLevel the applied feature level
+ * @param timers the number of pending timers
+ * @param overdueMillis how long the earliest timer has been due in the elapsed time that an entry would have now; 0 if
+ *     none is due
+ * @param fired the timers that have fired
+ * @param effects the number of undelivered effects
+ * @param effectBytes their approximate size
+ * @param oldestEffectMillis the age of the oldest one in elapsed log time; 0 if there is none
+ * @param delivering this node's attempts
+ * @param keys the number of retained idempotency keys
+ * @param keyBytes their approximate size, with replies
+ * @param oldestKeyMillis the elapsed log time since the oldest was used; 0 if there is none
+ * @param exceptions the commands that were rejected because their fold threw
+ * @param emits whether the state machine declares effects
+ * @param rejectsOnException whether it rejects a command whose fold throws
+ * @param waits what has made no progress
+ * @param blocked what waits for the backlog or for an operator
+ */
+public record ManagedView(
+        int version,
+        int supportedVersion,
+        int featureLevel,
+        int timers,
+        long overdueMillis,
+        long fired,
+        int effects,
+        long effectBytes,
+        long oldestEffectMillis,
+        Delivering delivering,
+        int keys,
+        long keyBytes,
+        long oldestKeyMillis,
+        long exceptions,
+        boolean emits,
+        boolean rejectsOnException,
+        Waits waits,
+        Blocked blocked) {
+
+    /** The view of a Machine that has applied nothing. */
+    public static final ManagedView EMPTY = new ManagedView(
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            new Delivering(0, 0, 0, 0, null),
+            0,
+            0,
+            0,
+            0,
+            false,
+            false,
+            Waits.NONE,
+            Blocked.NONE);
+
+    /**
+     * Pending work that cannot proceed.
+     *
+     * @param parked the timers that wait for room in the backlog
+     * @param setAside the timers that a leader could not read
+     * @param firstSetAside the earliest of those, or null
+     * @param unreadable what this release cannot read
+     */
+    public record Blocked(
+            int parked, int setAside, ManagedState.@Nullable Timer firstSetAside, UnreadableValues.Counts unreadable) {
+        /** Nothing is blocked. */
+        public static final Blocked NONE = new Blocked(0, 0, null, UnreadableValues.Counts.NONE);
+    }
+
+    /**
+     * What this replica has seen waiting. All are unset for a state machine that has no {@link LeaderTasks} to do.
+     *
+     * @param term the term of the last applied entry
+     * @param termMillis the time since this replica applied the first entry of that term
+     * @param stuckMillis how long one effect has been the oldest in that term; 0 below twice the handler's timeout
+     * @param copyingMillis how long the state has been copied for dry runs; negative if no copy is in progress
+     * @param backlogFull which limit of the backlog is reached, as a sentence that may contain a key; null if none is
+     */
+    public record Waits(
+            long term,
+            long termMillis,
+            long stuckMillis,
+            long copyingMillis,
+            @Nullable String backlogFull) {
+        /** Nothing waits. */
+        public static final Waits NONE = new Waits(0, 0, 0, -1, null);
+    }
+
+    /**
+     * The attempts of this node. Only the two counters remain when its leadership ends.
+     *
+     * @param running the attempts in progress
+     * @param attempts the attempts that were started
+     * @param failures the attempts that failed or timed out
+     * @param failing the number of effects whose last attempt failed
+     * @param longest the one that has been failing longest, or null
+     */
+    public record Delivering(
+            int running,
+            long attempts,
+            long failures,
+            int failing,
+            @Nullable Failing longest) {}
+
+    /**
+     * An effect whose last attempt failed.
+     *
+     * @param key the name of its key, which is the application's text
+     * @param type its manifest
+     * @param id its id
+     * @param attempts this leader's attempts
+     * @param error the last failure, as a clause that may contain the application's text
+     */
+    public record Failing(String key, String type, UUID id, int attempts, String error) {}
+}

@@ -1,0 +1,77 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.model.Payload;
+import io.murmuration.machine.MachineOptions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides when the leader appends the entries that fire parked timers: only while their effect key has room, so waiting
+ * writes nothing. Keys take turns. Not thread-safe.
+ *
+ * <p>What a timer emits is unknown until its dry run, so an entry can find the room used up. Entries are therefore
+ * requested in waves, which grow only while all of them are of use.
+ */
+final class ResumeSchedule {
+    private static final int WAVE_MAX = 4_096;
+
+    private final AppliedState<?> state;
+    private final ManagedTables tables;
+    private final MachineOptions.Backlog limit;
+
+    /** Includes every effect key that has parked timers and is below its own limit. */
+    private final Set<String> queues;
+
+    private int waveMax = 1;
+    private int wave;
+    private long appliedBefore;
+    private long unusedBefore;
+
+    /** Starts once the leader's first entry is applied, so that all later entries are its own. */
+    ResumeSchedule(AppliedState<?> state, MachineOptions.Backlog limit) {
+        this.state = state;
+        this.tables = state.managed();
+        this.limit = limit;
+        this.queues = new LinkedHashSet<>(tables.timers.queues());
+        tables.mayResume = queues::add;
+    }
+
+    void end() {
+        tables.mayResume = null;
+    }
+
+    /** Returns the entries to append now. */
+    List<Payload> step() {
+        if (wave > 0) {
+            if (state.resumes() - appliedBefore < wave) {
+                return List.of();
+            }
+            int used = (int) (wave - (state.unusedResumes() - unusedBefore));
+            waveMax = Math.max(1, Math.min(used == wave ? 2 * used : used, WAVE_MAX));
+            wave = 0;
+        }
+        if (queues.isEmpty()) {
+            return List.of();
+        }
+        List<Payload> entries = new ArrayList<>();
+        int room = Math.min(waveMax, tables.effects.room(limit));
+        for (int left = queues.size(); left > 0 && entries.size() < room; left--) {
+            String queue = queues.iterator().next();
+            queues.remove(queue);
+            int ready = Math.min(tables.effects.roomOf(queue, limit), tables.timers.countIn(queue));
+            if (ready > 0) {
+                entries.addAll(Collections.nCopies(Math.min(ready, room - entries.size()), new Payload.Resume(queue)));
+                queues.add(queue);
+            }
+        }
+        wave = entries.size();
+        appliedBefore = state.resumes();
+        unusedBefore = state.unusedResumes();
+        return entries;
+    }
+}

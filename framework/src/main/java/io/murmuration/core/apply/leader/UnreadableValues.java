@@ -1,0 +1,172 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.text.Printable;
+import io.murmuration.machine.StateMachine;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The timers, effects and retained replies of a snapshot that this release cannot read. Nothing else decodes them until
+ * they are needed, perhaps days after a rollout. Values that later entries add need no check, because this release has
+ * encoded them. Not replicated, and not thread-safe.
+ */
+public final class UnreadableValues {
+    private static final int ERROR_CHARS_MAX = 500;
+
+    private final long index;
+    private final List<ManagedState.Timer> timers = new ArrayList<>(0);
+    private final List<ManagedState.Effect> effects = new ArrayList<>(0);
+    private final List<ManagedState.Key> keys = new ArrayList<>(0);
+    private String example = "";
+
+    /**
+     * How many values are unreadable.
+     *
+     * @param timers the timers that are not set aside
+     * @param effects the effects, including sent commands
+     * @param replies the replies of idempotency keys
+     * @param example the type of the first one that was found, and its error
+     */
+    public record Counts(int timers, int effects, int replies, String example) {
+        /** All values can be read. */
+        public static final Counts NONE = new Counts(0, 0, 0, "");
+
+        /** {@return the number of all} */
+        public int total() {
+            return timers + effects + replies;
+        }
+
+        /** {@return the problem and its remedy} */
+        public String sentence() {
+            return "This release cannot read stored values (timers " + timers + ", effects " + effects
+                    + ", replies of idempotency keys " + replies + "), such as " + example
+                    + ". Stop the rollout. Roll back, or deploy a release that reads them. \"murmuration timers\" and"
+                    + " \"murmuration effects\" list the pending ones, and can discard them.";
+        }
+    }
+
+    UnreadableValues(long index) {
+        this.index = index;
+    }
+
+    /** Returns a job that checks the Machine's values and may run on any thread, or null if there are none. */
+    public static @Nullable Supplier<UnreadableValues> check(Machine<?> core, BooleanSupplier cancelled) {
+        ManagedState state = core.managed();
+        if (state.timers().isEmpty()
+                && state.effects().isEmpty()
+                && state.keys().isEmpty()) {
+            return null;
+        }
+        UnreadableValues found = new UnreadableValues(core.applied().index());
+        Blueprint<?> blueprint = core.blueprint();
+        return () -> found.search(state, blueprint.machine(), blueprint.codec(), cancelled);
+    }
+
+    private UnreadableValues search(
+            ManagedState state, StateMachine<?> machine, Codec codec, BooleanSupplier cancelled) {
+        for (ManagedState.Timer timer : state.timers()) {
+            if (!cancelled.getAsBoolean() && noted(timer.command(), whyNot(timer, machine, codec))) {
+                timers.add(timer);
+            }
+        }
+        for (ManagedState.Effect effect : state.effects()) {
+            if (!cancelled.getAsBoolean() && noted(effect.value(), whyNot(effect, machine, codec))) {
+                effects.add(effect);
+            }
+        }
+        for (ManagedState.Key key : state.keys()) {
+            Encoded reply = valueOf(key.reply());
+            if (reply != null
+                    && !cancelled.getAsBoolean()
+                    && noted(reply, whyNot(reply, codec, List.of(Object.class), ""))) {
+                keys.add(key);
+            }
+        }
+        return this;
+    }
+
+    private boolean noted(Encoded value, @Nullable String error) {
+        if (error != null && example.isEmpty()) {
+            example = Printable.of("a " + value.manifest() + ": " + error, 2 * ERROR_CHARS_MAX);
+        }
+        return error != null;
+    }
+
+    private static @Nullable Encoded valueOf(Reply reply) {
+        if (reply instanceof Reply.Replied replied) {
+            return replied.isVoid() ? null : replied.value();
+        }
+        return reply instanceof Reply.Declined declined ? declined.value() : null;
+    }
+
+    /** Says why a release cannot fire a timer, as a clause; null if it can. Runs the application's constructors. */
+    public static @Nullable String whyNot(ManagedState.Timer timer, StateMachine<?> machine, Codec codec) {
+        return whyNot(timer.command(), codec, machine.commands(), "it has no fold");
+    }
+
+    /**
+     * Says why a release cannot deliver an effect, as a clause; null if it can. Runs the application's constructors.
+     */
+    public static @Nullable String whyNot(ManagedState.Effect effect, StateMachine<?> machine, Codec codec) {
+        return whyNot(effect.value(), codec, machine.options().effects(), "it is not declared as an effect");
+    }
+
+    private static @Nullable String whyNot(Encoded encoded, Codec codec, Iterable<Class<?>> types, String otherType) {
+        try {
+            Object value = codec.decode(encoded);
+            for (Class<?> type : types) {
+                if (type.isInstance(value)) {
+                    return null;
+                }
+            }
+            return otherType;
+        } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
+            throw fatal;
+        } catch (Throwable thrown) {
+            return Printable.of(FoldFailed.describe(thrown), ERROR_CHARS_MAX);
+        }
+    }
+
+    /** The index of the state that was checked. */
+    long index() {
+        return index;
+    }
+
+    /** Counts those that the tables still hold. */
+    Counts in(ManagedTables tables) {
+        timers.removeIf(timer -> {
+            ManagedState.Timer current = tables.timers.get(timer.key());
+            return current == null || !current.command().equals(timer.command());
+        });
+        keys.removeIf(key -> !key.equals(tables.keys.get(key.key())));
+        if (!effects.isEmpty()) {
+            Set<UUID> pending = new HashSet<>();
+            tables.effects.copy().forEach(effect -> pending.add(effect.id()));
+            effects.removeIf(effect -> !pending.contains(effect.id()));
+        }
+        long scheduled = timers.stream()
+                .map(timer -> tables.timers.get(timer.key()))
+                .filter(timer -> timer != null && !(timer.hold() instanceof ManagedState.SetAside))
+                .count();
+        return new Counts((int) scheduled, effects.size(), keys.size(), example);
+    }
+
+    @Override
+    public String toString() {
+        return (timers.size() + effects.size() + keys.size()) + " unreadable at " + index;
+    }
+}

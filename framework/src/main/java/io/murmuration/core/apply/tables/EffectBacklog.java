@@ -1,0 +1,226 @@
+package io.murmuration.core.apply.tables;
+
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.MachineOptions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The undelivered effects, in one queue for each key. Its methods take the {@linkplain ManagedState#nameOf name} of a
+ * key. Replicated state. Not thread-safe.
+ */
+public final class EffectBacklog {
+    /** One key may use this fraction of the limits, so that it cannot block the others. */
+    private static final int KEY_SHARE = 10;
+
+    /** The approximate heap use of an effect in bytes, excluding its key and value. */
+    private static final int OVERHEAD = 256;
+
+    /** The {@link #fill} at the limits. */
+    public static final int FULL = 1_000;
+
+    /** The hard ceiling for relayed commands, in limits. A little more leaves small limits room to break a cycle. */
+    private static final int CEILING = 4;
+
+    private static final int CEILING_EXTRA_EFFECTS = 1_000;
+    private static final long CEILING_EXTRA_BYTES = 4L << 20;
+
+    private final Map<String, KeyQueue> byKey = new LinkedHashMap<>();
+    private int count;
+    private long bytes;
+    private @Nullable Consumer<String> listener;
+
+    private static final class KeyQueue {
+        final ArrayDeque<ManagedState.Effect> effects = new ArrayDeque<>(2);
+        long bytes;
+    }
+
+    public EffectBacklog(List<ManagedState.Effect> restored) {
+        restored.forEach(this::add);
+    }
+
+    /**
+     * Reports every key now, and later each key whose first effect changes or is to be retried. Null ends the reports.
+     */
+    public void listen(@Nullable Consumer<String> next) {
+        listener = next;
+        if (next != null) {
+            byKey.keySet().forEach(next);
+        }
+    }
+
+    public void add(ManagedState.Effect effect) {
+        String name = ManagedState.nameOf(effect.key());
+        KeyQueue queue = byKey.computeIfAbsent(name, key -> new KeyQueue());
+        queue.effects.add(effect);
+        count(queue, effect, 1);
+        if (listener != null && queue.effects.size() == 1) {
+            listener.accept(name);
+        }
+    }
+
+    /** The effect of this key that is delivered next, or null if there is none. */
+    public ManagedState.@Nullable Effect first(String key) {
+        KeyQueue queue = byKey.get(key);
+        return queue == null ? null : queue.effects.peek();
+    }
+
+    /** Finds an effect. Visits all of them. */
+    public ManagedState.@Nullable Effect find(String id) {
+        UUID wanted;
+        try {
+            wanted = UUID.fromString(id);
+        } catch (IllegalArgumentException malformed) {
+            return null;
+        }
+        return byKey.values().stream()
+                .flatMap(queue -> queue.effects.stream())
+                .filter(effect -> effect.id().equals(wanted))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Removes a pending effect, in constant time if it is the first of its key. */
+    public void remove(String key, ManagedState.Effect effect) {
+        KeyQueue queue = Objects.requireNonNull(byKey.get(key));
+        boolean first = queue.effects.element().id().equals(effect.id());
+        queue.effects.remove(effect);
+        count(queue, effect, -1);
+        if (queue.effects.isEmpty()) {
+            byKey.remove(key);
+        }
+        if (first) {
+            report(key);
+        }
+    }
+
+    public void report(String key) {
+        if (listener != null) {
+            listener.accept(key);
+        }
+    }
+
+    private void count(KeyQueue queue, ManagedState.Effect effect, int sign) {
+        long size =
+                (long) sign * (OVERHEAD + effect.key().length() + effect.value().size());
+        count += sign;
+        bytes += size;
+        queue.bytes += size;
+    }
+
+    /** How many more effects the backlog admits, if they are small. */
+    public int room(MachineOptions.Backlog limit) {
+        return bytes >= limit.bytes() ? 0 : Math.max(0, limit.effects() - count);
+    }
+
+    /** Whether no more than one key's share is left. */
+    public boolean isNearlyFull(MachineOptions.Backlog limit) {
+        return room(limit) <= limit.effects() / KEY_SHARE || limit.bytes() - bytes <= limit.bytes() / KEY_SHARE;
+    }
+
+    /** Like {@link #room}, for the limit of one key. */
+    public int roomOf(String key, MachineOptions.Backlog limit) {
+        KeyQueue queue = byKey.get(key);
+        int share = limit.effects() / KEY_SHARE;
+        if (queue == null) {
+            return Math.max(1, share);
+        }
+        return queue.bytes >= limit.bytes() / KEY_SHARE ? 0 : Math.max(0, share - queue.effects.size());
+    }
+
+    /** Says why this key can take no more effects, as a sentence; null if it can. */
+    @Nullable
+    public String whyFull(String key, MachineOptions.Backlog limit) {
+        if (room(limit) == 0) {
+            return String.format(
+                    Locale.ROOT, "%,d effects (%,d bytes) await delivery, which is the limit.", count, bytes);
+        }
+        KeyQueue queue = byKey.get(key);
+        if (queue != null && roomOf(key, limit) == 0) {
+            return String.format(
+                    Locale.ROOT,
+                    "%,d effects (%,d bytes) with the key \"%s\" await delivery, which is the limit for one key.",
+                    queue.effects.size(),
+                    queue.bytes,
+                    key);
+        }
+        return null;
+    }
+
+    /**
+     * Like {@link #whyFull}, for the fold of a relayed command. It may use twice the limits, and more if its sender is
+     * at least as full. So the fullest queue of all groups can always deliver, and no cycle of groups waits for ever.
+     * Callers never get in that way, so their work reaches at most twice the limits, plus one effect for each hop.
+     */
+    @Nullable
+    public String whyFullForRelayed(String key, MachineOptions.Backlog limit, long senderFill) {
+        String why = whyFull(
+                key,
+                new MachineOptions.Backlog(
+                        2 * Math.min(limit.effects(), Integer.MAX_VALUE / 2),
+                        2 * Math.min(limit.bytes(), Long.MAX_VALUE / 2)));
+        if (why == null || fill(key, limit) > senderFill) {
+            return why;
+        }
+        if ((count - CEILING_EXTRA_EFFECTS) / CEILING < limit.effects()
+                && (bytes - CEILING_EXTRA_BYTES) / CEILING < limit.bytes()) {
+            return null;
+        }
+        return String.format(
+                Locale.ROOT,
+                "%,d effects (%,d bytes) await delivery, which is the hard ceiling. Folds send more commands than they"
+                        + " receive; make them send fewer, or raise limitingEffects.",
+                count,
+                bytes);
+    }
+
+    /** The share of the limits that this key or the whole backlog uses, whichever is higher. */
+    public long fill(String key, MachineOptions.Backlog limit) {
+        KeyQueue queue = byKey.get(key);
+        double effects = Math.max(count, queue == null ? 0 : (double) KEY_SHARE * queue.effects.size());
+        double size = Math.max((double) bytes, queue == null ? 0 : (double) KEY_SHARE * queue.bytes);
+        return (long) (FULL * Math.max(effects / limit.effects(), size / limit.bytes()));
+    }
+
+    /** Like {@link #whyFull}, for the first key that can take no more effects. Visits every key. */
+    @Nullable
+    public String whyAnyFull(MachineOptions.Backlog limit) {
+        return byKey.keySet().stream()
+                .map(key -> whyFull(key, limit))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The effect that has waited longest, or null if there is none. Visits every key. */
+    public ManagedState.@Nullable Effect oldest() {
+        return byKey.values().stream()
+                .map(queue -> queue.effects.element())
+                .min(Comparator.comparingLong(ManagedState.Effect::index))
+                .orElse(null);
+    }
+
+    public int count() {
+        return count;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Copies the references. Restoring them gives the same order. */
+    public List<ManagedState.Effect> copy() {
+        List<ManagedState.Effect> all = new ArrayList<>(count);
+        byKey.values().forEach(queue -> all.addAll(queue.effects));
+        return all;
+    }
+}

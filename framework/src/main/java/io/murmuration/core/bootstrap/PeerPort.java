@@ -1,0 +1,69 @@
+package io.murmuration.core.bootstrap;
+
+import io.murmuration.core.model.FoundingRpc;
+import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.PeerNotices;
+
+/** Performs the effects of a {@link PeerMonitor} or a {@link HaltedReplica}. */
+public interface PeerPort {
+
+    /**
+     * Sends to another node's GroupActor.
+     *
+     * @param node the node
+     * @param rpc the message
+     */
+    void send(String node, FoundingRpc rpc);
+
+    /**
+     * Asks a node whether it holds this group's tombstone.
+     *
+     * @param node the node
+     */
+    void askIfDeleted(String node);
+
+    /**
+     * Asks this node's Log, if it leads, to send the configuration to a non-member.
+     *
+     * @param peer that node
+     */
+    void describe(Peer peer);
+
+    /**
+     * Passes to this node's Log the configuration that a leader of this group sent to it as a non-member.
+     *
+     * @param from the leader
+     * @param message the leader's message
+     */
+    void described(Peer from, FoundingRpc.LeaderAnnouncement message);
+
+    /**
+     * Reports what is known of other nodes.
+     *
+     * @param notices all current ones
+     */
+    void report(PeerNotices notices);
+
+    /**
+     * Halts the replica unless its log reaches an index, or an operator has chosen to keep it.
+     *
+     * @param index that index
+     * @param halt the reason
+     */
+    void haltBelow(long index, Halt.Duplicate halt);
+
+    /**
+     * Stops the replica, which then runs as a {@link HaltedReplica}.
+     *
+     * @param halt the reason
+     */
+    void halt(Halt halt);
+
+    /**
+     * Tells this node's Log that a member has reported the deletion of the group.
+     *
+     * @param index the index of the deletion
+     */
+    void deleted(long index);
+}

@@ -1,0 +1,61 @@
+package io.murmuration.persistence.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/** Performs complete reads and writes on a {@link Disk.File}, whose single operations may be partial. */
+public final class DiskIo {
+
+    /** After this many consecutive writes of zero bytes, the disk is considered broken. */
+    private static final int EMPTY_WRITES_MAX = 3;
+
+    private DiskIo() {}
+
+    /** Writes all remaining bytes; a short write is continued where it stopped. */
+    public static void writeFully(Disk.File file, ByteBuffer source, long position) throws IOException {
+        long at = position;
+        int emptyWrites = 0;
+        while (source.hasRemaining()) {
+            int written = file.write(source, at);
+            at += written;
+            emptyWrites = written > 0 ? 0 : emptyWrites + 1;
+            if (emptyWrites >= EMPTY_WRITES_MAX) {
+                throw new IOException("the disk accepted no bytes in " + EMPTY_WRITES_MAX + " writes at offset " + at);
+            }
+        }
+    }
+
+    /** Reads until the buffer is full or the file ends, and returns the number of bytes read. */
+    public static int readFully(Disk.File file, ByteBuffer target, long position) throws IOException {
+        int total = 0;
+        while (target.hasRemaining()) {
+            int read = file.read(target, position + total);
+            if (read < 0) {
+                break;
+            }
+            total += read;
+        }
+        return total;
+    }
+
+    /** Closes a resource after a failed operation. A failure to close is added as suppressed. */
+    public static void closeAfter(Throwable failure, AutoCloseable resource) {
+        try {
+            resource.close();
+        } catch (Exception e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** Deletes the temporary file of a failed operation. A failure to delete is added as suppressed. */
+    public static void deleteAfter(Throwable failure, Disk disk, Path temporary) {
+        try {
+            if (disk.exists(temporary)) {
+                disk.delete(temporary);
+            }
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.murmuration.persistence.journal;
+
+import java.util.List;
+
+/**
+ * Events of one persistence id that are stored atomically.
+ *
+ * @param persistenceId the owner of the events
+ * @param first the sequence number of the first event; the others are consecutive
+ * @param events the events, at least one
+ */
+public record AtomicAppend(String persistenceId, long first, List<EventBytes> events) {
+
+    /** The largest atomic write: 64 MiB, which is written from one buffer. */
+    public static final long BYTES_MAX = 64L << 20;
+
+    public AtomicAppend {
+        if (events.isEmpty() || first < 1) {
+            throw new IllegalArgumentException("An atomic write of " + persistenceId
+                    + " needs at least one event and sequence numbers from 1, not " + events.size() + " events from "
+                    + first + ".");
+        }
+    }
+
+    long last() {
+        return first + events.size() - 1;
+    }
+
+    /** The size of the record's body. */
+    public long bodyBytes() {
+        long bytes = EventsBody.HEAD_BYTES;
+        for (EventBytes event : events) {
+            bytes += Integer.BYTES + event.size();
+        }
+        return bytes;
+    }
+}
