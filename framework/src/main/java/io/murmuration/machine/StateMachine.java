@@ -508,7 +508,7 @@ public final class StateMachine<S> {
          */
         public StateMachine<S> covering(Class<?> commands, Class<?> queries) {
             Set<Class<?>> permitted = new LinkedHashSet<>();
-            collect(queries, permitted, "command");
+            collect(queries, permitted, "query");
             for (Class<?> query : permitted) {
                 if (!answers.containsKey(query)) {
                     throw new IllegalArgumentException(noAnswer(query));
@@ -581,7 +581,7 @@ public final class StateMachine<S> {
                 into.add(type);
             } else {
                 throw new IllegalArgumentException(name(type) + " is open to subclasses, so its " + kind
-                        + " types cannot be listed. Seal it, make it" + " final, or make it a record.");
+                        + " types cannot be listed. Seal it, make it final, or make it a record.");
             }
         }
     }

@@ -101,6 +101,13 @@ class StateMachineTest {
     }
 
     @Test
+    void namesTheKindOfFamilyThatIsOpenToSubclasses() {
+        assertThatThrownBy(() -> counter().covering(Open.class)).hasMessageContaining("its command types");
+        assertThatThrownBy(() -> counter().covering(Add.class, Query.class))
+                .hasMessageContaining("Query is open to subclasses, so its query types");
+    }
+
+    @Test
     void refusesAFoldForAnInterface() {
         StateMachine.Builder<Long> builder = StateMachine.startingFrom(0L);
 
