@@ -12,12 +12,15 @@ import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.codec.cbor.InstanceFields;
 import io.murmuration.codec.cbor.ReleasedRecords;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.TaggedEncodingModule;
 import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Walks a type and all types that it may contain, each once. It rejects a type that Jackson could write but not read,
@@ -176,6 +179,7 @@ final class TypeWalk {
                 throw unusable(
                         where,
                         "has the type " + type.toCanonical() + ", which has no constructor that Jackson can call."
+                                + parameterNamesHint(type.getRawClass())
                                 + " Make it a record, or add a Jackson module under"
                                 + " pekko.serialization.jackson.murmuration-cbor.");
             }
@@ -183,7 +187,8 @@ final class TypeWalk {
         } catch (JsonMappingException e) {
             throw new IllegalArgumentException(
                     where + " has the type " + type.toCanonical() + ", which Jackson cannot encode and decode: "
-                            + e.getOriginalMessage() + " Declare another type, or add a Jackson module under"
+                            + e.getOriginalMessage() + parameterNamesHint(type.getRawClass())
+                            + " Declare another type, or add a Jackson module under"
                             + " pekko.serialization.jackson.murmuration-cbor.",
                     e);
         }
@@ -199,6 +204,20 @@ final class TypeWalk {
             return instantiator == null || instantiator.canInstantiate();
         }
         return true;
+    }
+
+    /** Returns the remedy for an application's class whose constructors all lack parameter names, or else nothing. */
+    static String parameterNamesHint(@Nullable Class<?> type) {
+        if (type == null || type.isRecord() || InstanceFields.isJdk(type)) {
+            return "";
+        }
+        boolean unnamed = type.getConstructors().length > 0
+                && Arrays.stream(type.getConstructors())
+                        .allMatch(each -> each.getParameterCount() > 0 && !each.getParameters()[0].isNamePresent());
+        return unnamed
+                ? " The constructor of " + type.getSimpleName() + " has no parameter names;"
+                        + " compile with -parameters (javac) or -java-parameters (Kotlin)."
+                : "";
     }
 
     private static boolean isActorRef(Class<?> type) {

@@ -1,5 +1,6 @@
 package io.murmuration.codec;
 
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.murmuration.codec.cbor.Difference;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -48,9 +49,12 @@ interface ValueEncoder {
         } catch (Codec.CodecException e) {
             throw e;
         } catch (Exception | StackOverflowError | AssertionError | LinkageError e) {
+            String hint = e instanceof MismatchedInputException input
+                    ? TypeWalk.parameterNamesHint(input.getTargetType())
+                    : "";
             throw new Codec.CodecException(
                     "A " + value.getClass().getName() + " " + failure + ": "
-                            + (e.getMessage() == null ? e : e.getMessage()),
+                            + (e.getMessage() == null ? e : e.getMessage()) + hint,
                     e);
         }
     }

@@ -1,5 +1,6 @@
 package io.murmuration.codec;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +11,10 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.murmuration.Group;
 import io.murmuration.machine.Command;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.List;
@@ -17,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import javax.tools.ToolProvider;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -24,6 +30,7 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A type that cannot be encoded is reported when the group starts, with its location and a remedy. */
 public class CodecTypeCheckTest {
@@ -319,6 +326,32 @@ public class CodecTypeCheckTest {
         assertThatCode(() -> check(CodecTypes.Color.GREEN, CodecTypes.Change.class))
                 .doesNotThrowAnyException();
         assertThatCode(() -> check("text", CodecTypes.Change.class)).doesNotThrowAnyException();
+    }
+
+    /** Like Kotlin's data classes. With one parameter, Jackson reads a bare value, so only decoding fails. */
+    @Test
+    void namesTheCompilerFlagsIfAConstructorHasNoParameterNames(@TempDir Path directory) throws Exception {
+        Path source = Files.writeString(directory.resolve("One.java"), """
+                public final class One implements io.murmuration.machine.Command<Long> {
+                    public final long a;
+                    public One(long a) { this.a = a; }
+                    public static final class Two implements io.murmuration.machine.Command<Long> {
+                        public Two(long a, long b) {}
+                    }
+                }""");
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
+                .isZero();
+        String remedy = " has no parameter names; compile with -parameters (javac) or -java-parameters (Kotlin).";
+
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
+            Class<?> one = loader.loadClass("One");
+            Object command = one.getConstructor(long.class).newInstance(1);
+            var codec = GroupCodec.forGroup(system, Group.of("shop", CodecTypes.machine(0L, one)));
+
+            assertRefused(0L, loader.loadClass("One$Two")).hasMessageContaining("Two" + remedy);
+            assertThatThrownBy(() -> codec.encodeForLog(command)).hasMessageContaining("One" + remedy);
+        }
     }
 
     @Test
