@@ -80,7 +80,7 @@ spec:
         - name: inventory
           image: inventory:1.0
           # Options, because the starter's application.conf would override variables for these keys.
-          args: ["--members", "inventory-0,inventory-1,inventory-2", "-Dmurmuration.found=never"]
+          args: ["--members", "inventory-0,inventory-1,inventory-2", "-Dmurmuration.bootstrap-mode=never"]
           env:
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: MURMURATION_NODE, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

@@ -2,6 +2,7 @@ package io.murmuration;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import io.murmuration.actor.RenamedKey;
 import io.murmuration.core.model.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
@@ -293,10 +294,11 @@ public record GroupSettings(
     }
 
     private static GroupSettings read(Config config) {
-        String found = config.getString("murmuration.found");
+        String key = RenamedKey.BOOTSTRAP_MODE.in(config, Config::getString);
+        String mode = config.getString(key);
         require(
-                List.of("when-empty", "once", "never").contains(found),
-                "murmuration.found is \"" + found + "\"; it must be when-empty, once or never.");
+                List.of("when-empty", "once", "never").contains(mode),
+                key + " is \"" + mode + "\"; it must be when-empty, once or never.");
         String replace = config.getString("murmuration.replace-lost");
         require(
                 List.of("sharded", "manual", "automatic").contains(replace),
@@ -304,7 +306,7 @@ public record GroupSettings(
         return new GroupSettings(
                 config.getString("murmuration.node"),
                 config.getStringList("murmuration.members"),
-                !found.equals("never"),
+                !mode.equals("never"),
                 replace.equals("automatic"),
                 config.getDuration("murmuration.election-timeout"),
                 config.getDuration("murmuration.ask-timeout"),
@@ -322,7 +324,7 @@ public record GroupSettings(
                 drift(config.getString("murmuration.lease-reads")),
                 featureLevel(config.getString("murmuration.feature-level-max")),
                 config.getStringList("murmuration.accept-unverified-snapshots"),
-                found.equals("once"),
+                mode.equals("once"),
                 List.of(config.getString("murmuration.keep-history").strip().split("\\s*,\\s*", -1)));
     }
 

@@ -120,7 +120,7 @@ public final class Murmuration implements Extension {
 
     /**
      * Starts a replica like {@link #start}, and bootstraps the group if it does not exist. This works even with
-     * {@code murmuration.found = never}, and with the name of a deleted group.
+     * {@code murmuration.bootstrap-mode = never}, and with the name of a deleted group.
      *
      * <p>Call it on every initial member, and only when the group is meant to be new. If it is called at every start,
      * it can create a second group after a disk is lost.
@@ -177,9 +177,9 @@ public final class Murmuration implements Extension {
     }
 
     /**
-     * Starts a replica like {@link #start}, but never bootstraps a new group, whatever {@code murmuration.found} says.
-     * A stored replica resumes. Otherwise the replica waits to be {@linkplain Replica#members() added}, and meanwhile
-     * sends commands and queries to the members.
+     * Starts a replica like {@link #start}, but never bootstraps a new group, whatever
+     * {@code murmuration.bootstrap-mode} says. A stored replica resumes. Otherwise the replica waits to be
+     * {@linkplain Replica#members() added}, and meanwhile sends commands and queries to the members.
      *
      * @param group the group's definition
      * @param <S> the type of the state

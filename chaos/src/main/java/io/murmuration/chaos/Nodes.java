@@ -142,7 +142,7 @@ final class Nodes {
             boolean bootstraps = ++member.starts == 1 && name.equals(names().get(0));
             member.jvm
                     .options(
-                            "-Dmurmuration.found=" + (bootstraps ? "once" : "never"),
+                            "-Dmurmuration.bootstrap-mode=" + (bootstraps ? "once" : "never"),
                             "-D" + ChaosNode.APPLIED_FILE + "=" + applied.resolve(process(name)),
                             "-Dlogback.configurationFile=io/murmuration/chaos/logback.xml")
                     .begin();

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.murmuration.GroupSettings;
+import io.murmuration.actor.RenamedKey;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -78,8 +79,8 @@ public final class NodeConfig {
      * Reads the configuration of this process.
      *
      * @param options {@code --node n1}, {@code --members n1,n2,n3}, {@code --addresses n1=host:port,n2=host:port},
-     *     {@code --data-dir DIR}, {@code --zone ZONE}, {@code --bootstrap} (for {@code murmuration.found = once}),
-     *     {@code --advertise HOST[:PORT]}, {@code --bind HOST[:PORT]}, {@code --discovery METHOD},
+     *     {@code --data-dir DIR}, {@code --zone ZONE}, {@code --bootstrap} (for {@code murmuration.bootstrap-mode =
+     *     once}), {@code --advertise HOST[:PORT]}, {@code --bind HOST[:PORT]}, {@code --discovery METHOD},
      *     {@code --discovery-service NAME}, {@code --contact-points host:port,host:port}, {@code --tls-certificate
      *     PEM}, {@code --tls-key PEM}, {@code --tls-ca PEM}, {@code --read-only-ca PEM}, {@code --tokens-file FILE},
      *     and {@code -Dkey=value} for any other key; later options override earlier ones
@@ -285,7 +286,7 @@ public final class NodeConfig {
             String key = KEYS.get(option);
             int equals = option.indexOf('=');
             if (option.equals("--bootstrap")) {
-                config = single("murmuration.found", "once", option).withFallback(config);
+                config = RenamedKey.BOOTSTRAP_MODE.override("once", option).withFallback(config);
             } else if (option.startsWith("-D") && equals > 2) {
                 config = value(option.substring(2, equals), option.substring(equals + 1), option.substring(0, equals))
                         .withFallback(config);
@@ -318,7 +319,7 @@ public final class NodeConfig {
         String name = variable("--bootstrap");
         String value = environment.getOrDefault(name, "");
         return switch (value) {
-            case "true" -> single("murmuration.found", "once", name);
+            case "true" -> RenamedKey.BOOTSTRAP_MODE.override("once", name);
             case "false", "" -> ConfigFactory.empty();
             default -> throw new IllegalArgumentException(name + " is \"" + value + "\"; it must be true or false.");
         };

@@ -3,6 +3,7 @@ package io.murmuration.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
+import io.murmuration.GroupSettings;
 import io.murmuration.bootstrap.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,10 +116,10 @@ final class DeployFilesTest {
 
     @Test
     void bootstrapsOnlyAtTheFirstStart() {
-        assertThat(load(environment).getString("murmuration.found")).isEqualTo("never");
+        assertThat(GroupSettings.from(load(environment)).mayBootstrap()).isFalse();
 
         environment.put("MURMURATION_BOOTSTRAP", "true");
 
-        assertThat(load(environment).getString("murmuration.found")).isEqualTo("once");
+        assertThat(GroupSettings.from(load(environment)).bootstrapsOnce()).isTrue();
     }
 }

@@ -167,8 +167,8 @@ class OperatorMistakesIT {
 
     @Test
     void bootstrapIsExplicitAndWorksOnce() {
-        String[] never = {"--members", "n1", "-Dmurmuration.found=never"};
-        String[] once = {"--members", "n1", "-Dmurmuration.found=never", "--bootstrap"};
+        String[] never = {"--members", "n1", "-Dmurmuration.bootstrap-mode=never"};
+        String[] once = {"--members", "n1", "-Dmurmuration.bootstrap-mode=never", "--bootstrap"};
         nodes.start("n1", never);
         nodes.awaitFinding("n1", Kind.REPLICA_DOWN, "--bootstrap");
         nodes.stop("n1");

@@ -87,9 +87,9 @@ class RestoreIT {
             restore(file, node, node.equals("n1") ? "n1,n2" : "n2, n1").succeeded();
         }
         start("n3");
-        Replica<Tokens> first = start("n1", "-Dmurmuration.found=never");
+        Replica<Tokens> first = start("n1", "-Dmurmuration.bootstrap-mode=never");
         await(() -> assertThat(status(first).problem()).contains("still missing: n2"));
-        assertThat(read(start("n2", "-Dmurmuration.found=never"))).isEqualTo(saved);
+        assertThat(read(start("n2", "-Dmurmuration.bootstrap-mode=never"))).isEqualTo(saved);
         assertThat(issue(first)).isGreaterThan(afterBackup);
         String firstId = status(first).groupId();
         assertThat(firstId).isNotEqualTo(originalId);

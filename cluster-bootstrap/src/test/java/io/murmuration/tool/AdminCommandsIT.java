@@ -99,7 +99,7 @@ final class AdminCommandsIT {
     }
 
     private void swapsN3ForN4() {
-        start("n4", "-Dmurmuration.found=never").start(counter("sums"));
+        start("n4", "-Dmurmuration.bootstrap-mode=never").start(counter("sums"));
         assertThat(nodes.run("n4", "status").exits(1).out()).contains("n4");
         assertThat(nodes.run("n4,n1", "members add n4").exits(0).out()).contains("n1,n2,n3,n4");
         nodes.run("n3", "erase --confirm sums").exits(1);

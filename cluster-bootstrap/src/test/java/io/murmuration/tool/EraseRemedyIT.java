@@ -37,7 +37,7 @@ final class EraseRemedyIT {
 
             nodes.run("n3", commands.get(0)).exits(0);
             nodes.stop("n3");
-            List<Replica<Long>> replicas = start(nodes, "n3", "-Dmurmuration.found=never");
+            List<Replica<Long>> replicas = start(nodes, "n3", "-Dmurmuration.bootstrap-mode=never");
             await().atMost(LONG)
                     .until(() -> result(replicas.get(0).status()).role().equals("waiting"));
             nodes.run("n1", commands.get(1)).exits(0);

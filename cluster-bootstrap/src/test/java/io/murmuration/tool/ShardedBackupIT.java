@@ -136,7 +136,7 @@ class ShardedBackupIT {
                 .toList();
         assertThat(reports).containsOnly(reports.get(0));
         assertThat(reports.get(0).path("replicas").asInt()).isEqualTo(2);
-        ShardedService restored = start(RESTORED, "-Dmurmuration.found=never");
+        ShardedService restored = start(RESTORED, "-Dmurmuration.bootstrap-mode=never");
         Placement placement = awaitBalanced(restored);
 
         forEachKey(key -> restored.ask(new Send("k" + key, "k0", 0), LONG));

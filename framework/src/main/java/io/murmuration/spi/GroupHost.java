@@ -23,7 +23,7 @@ public interface GroupHost {
         return new NodeGroupHost(system);
     }
 
-    /** Starts a replica that follows {@code murmuration.members} and {@code murmuration.found}. */
+    /** Starts a replica that follows {@code murmuration.members} and {@code murmuration.bootstrap-mode}. */
     Replica<?> start(Group<?> group, Supplier<Collection<String>> contacts);
 
     /** Starts a replica that bootstraps the group with these members if it does not exist. */

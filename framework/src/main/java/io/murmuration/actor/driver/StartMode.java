@@ -48,7 +48,8 @@ public record StartMode(
     @Nullable
     String refusal(ReplicaLifecycle.Settings settings, Recovered journal) {
         return first && journal.group() != null && isFirstInitialMember(settings)
-                ? "This node was started with --bootstrap (murmuration.found = once), but its group exists already."
+                ? "This node was started with --bootstrap (murmuration.bootstrap-mode = once), but its group"
+                        + " exists already."
                         + " Restart it without that option, which would create a second group after a lost disk."
                 : null;
     }
@@ -62,7 +63,8 @@ public record StartMode(
         return exposed
                 ? "The group has voters that murmuration.members " + settings.initialMembers()
                         + " does not name. If those"
-                        + " nodes lose their disks, this one bootstraps a second group. Set murmuration.found = never."
+                        + " nodes lose their disks, this one bootstraps a second group. Set"
+                        + " murmuration.bootstrap-mode = never."
                 : null;
     }
 

@@ -1,6 +1,7 @@
 package io.murmuration.actor.gateway;
 
 import com.typesafe.config.Config;
+import io.murmuration.actor.RenamedKey;
 import io.murmuration.core.client.Crowd;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -20,7 +21,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
  * admitted one stops counting, so that slow groups do not hold up the others.
  */
 public final class BusyGroups implements Extension {
-    public static final String KEY = "murmuration.gather-from-groups";
+    public static final String KEY = "murmuration.batching.min-busy-groups";
 
     /** The number of commands in flight from which groups wait: twice the window of a single group. */
     static final int WINDOW = 2_048;
@@ -178,7 +179,8 @@ public final class BusyGroups implements Extension {
             Duration interval =
                     config.getDuration("murmuration.election-timeout").dividedBy(4);
             var threads = system.dispatchers().lookup(DispatcherSelector.fromConfig("murmuration.node-dispatcher"));
-            return new BusyGroups(config.getInt(KEY), tick -> system.scheduler().scheduleOnce(interval, tick, threads));
+            int groups = config.getInt(RenamedKey.MIN_BUSY_GROUPS.in(config, Config::getInt));
+            return new BusyGroups(groups, tick -> system.scheduler().scheduleOnce(interval, tick, threads));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
 import io.murmuration.RemoteClient;
 import io.murmuration.Replica;
+import io.murmuration.actor.RenamedKey;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.actor.driver.StartMode;
@@ -74,7 +75,7 @@ public final class NodeRuntime {
 
     private final Set<String> failed = ConcurrentHashMap.newKeySet();
 
-    /** Only with {@code murmuration.found = once}: the groups that this process has started. */
+    /** Only with {@code murmuration.bootstrap-mode = once}: the groups that this process has started. */
     private final Set<String> startedOnce = ConcurrentHashMap.newKeySet();
 
     /**
@@ -139,7 +140,7 @@ public final class NodeRuntime {
     }
 
     /**
-     * Starts a replica regardless of {@code murmuration.members} and {@code murmuration.found}.
+     * Starts a replica regardless of {@code murmuration.members} and {@code murmuration.bootstrap-mode}.
      *
      * @param group the group
      * @param initialMembers the members to create the group with, or null to only join it
@@ -166,8 +167,10 @@ public final class NodeRuntime {
     private GroupSettings placedSettings(@Nullable List<String> initialMembers) {
         Config config = system.settings().config();
         List<String> members = initialMembers == null ? List.of(config.getString("murmuration.node")) : initialMembers;
-        return GroupSettings.from(config.withValue(MEMBERS, ConfigValueFactory.fromIterable(members))
-                .withValue("murmuration.found", ConfigValueFactory.fromAnyRef("never")));
+        return GroupSettings.from(RenamedKey.BOOTSTRAP_MODE
+                .override("never", "the application")
+                .withFallback(config)
+                .withValue(MEMBERS, ConfigValueFactory.fromIterable(members)));
     }
 
     /** The supplier runs in the group's actor, which must survive it. Contacts only speed up a search. */

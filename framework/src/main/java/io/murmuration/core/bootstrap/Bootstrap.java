@@ -164,7 +164,7 @@ public final class Bootstrap {
      *
      * @param node its name
      * @param initialMembers the names of the initial members; the first one chooses the group's id
-     * @param mayBootstrap false if the group must exist already ({@code murmuration.found = never})
+     * @param mayBootstrap false if the group must exist already ({@code murmuration.bootstrap-mode = never})
      * @param incarnation the incarnation in the store, or null if the store is empty
      * @param fresh a random id: the incarnation if the store has none
      * @param newGroupId a random id: the group's, if this node bootstraps it

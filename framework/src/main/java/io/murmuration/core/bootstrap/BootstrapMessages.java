@@ -81,7 +81,7 @@ final class BootstrapMessages {
 
     static String notBootstrapped(String node) {
         return node + " has no data of this group and may not bootstrap it. If the group is new, start " + node
-                + " once with --bootstrap (murmuration.found = once). Otherwise start its members.";
+                + " once with --bootstrap (murmuration.bootstrap-mode = once). Otherwise start its members.";
     }
 
     static String otherGroup(String self, UUID own, String node, FoundingRpc.GroupExists other) {

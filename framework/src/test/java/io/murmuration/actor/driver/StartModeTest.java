@@ -18,7 +18,7 @@ class StartModeTest {
     void warnsOnlyTheInitialMemberOfAGrownGroupThatWouldBootstrapAgain() {
         Members grown = members("n1", "n2", "n3");
 
-        assertThat(StartMode.risk(settings("n1", "when-empty"), grown)).contains("murmuration.found = never");
+        assertThat(StartMode.risk(settings("n1", "when-empty"), grown)).contains("murmuration.bootstrap-mode = never");
         assertThat(StartMode.risk(settings("n1", "when-empty"), members("n1"))).isNull();
         assertThat(StartMode.risk(settings("n1", "never"), grown)).isNull();
         assertThat(StartMode.risk(settings("n2", "when-empty"), grown)).isNull();

@@ -280,8 +280,8 @@ class ExplainerTest {
                 .isEqualTo("n3 has lost entries that it had acknowledged, so the leader neither replicates to it nor"
                         + " counts it toward a quorum in this term. To replace that replica, run"
                         + " \"murmuration erase --group bank --confirm bank --force\" with the URL of n3. Unless a"
-                        + " sharded service manages the group, then restart n3 with murmuration.found = never, and call"
-                        + " members().replace(\"n3\") or run \"murmuration members replace n3 --group bank\".");
+                        + " sharded service manages the group, then restart n3 with murmuration.bootstrap-mode = never,"
+                        + " and call members().replace(\"n3\") or run \"murmuration members replace n3 --group bank\".");
     }
 
     @Test

@@ -60,7 +60,7 @@ final class Replicas {
                 .thenCompose(rest -> batch);
     }
 
-    /** Starts a replica that follows {@code murmuration.members} and {@code murmuration.found}. */
+    /** Starts a replica that follows {@code murmuration.members} and {@code murmuration.bootstrap-mode}. */
     CompletionStage<Void> start(int shard) {
         return watching(shard, slots.apply(shard).start());
     }

@@ -34,15 +34,16 @@ public final class Remedy {
 
     /** {@return the sentence on what follows the erasure of a voter} */
     public static String thenReplace(String node) {
-        return " Unless a sharded service manages the group, then restart " + node + " with murmuration.found = never,"
+        return " Unless a sharded service manages the group, then restart " + node
+                + " with murmuration.bootstrap-mode = never,"
                 + " and call members().replace(\"" + node + "\") or run \"murmuration members replace " + node
                 + " --group " + GROUP + "\".";
     }
 
     /** {@return the sentence on what follows the erasure of a replica that is no member} */
     public static String thenAdd() {
-        return " Unless a sharded service manages the group, then restart each erased node with murmuration.found ="
-                + " never, and add it to the members.";
+        return " Unless a sharded service manages the group, then restart each erased node with"
+                + " murmuration.bootstrap-mode = never, and add it to the members.";
     }
 
     /** {@return the text with the group's name in its commands} */
