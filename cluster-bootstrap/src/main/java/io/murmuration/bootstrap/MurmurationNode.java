@@ -8,7 +8,7 @@ import io.murmuration.GroupSettings;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.actor.metrics.NodeMetrics;
-import io.murmuration.bootstrap.admin.ConsoleRoutes;
+import io.murmuration.bootstrap.admin.ClusterViews;
 import io.murmuration.bootstrap.management.ManagementServer;
 import io.murmuration.bootstrap.tls.TlsSettings;
 import io.murmuration.persistence.MurmurationStorage;
@@ -118,7 +118,7 @@ public final class MurmurationNode implements AutoCloseable {
             node.openStorage(config);
             ClientReaper.start(node.system.classicSystem(), clientTimeout);
             // Other nodes' consoles show this node even if it has no management port.
-            var unused = ConsoleRoutes.of(node);
+            var unused = ClusterViews.of(node.system);
             if (management) {
                 ManagementServer.start(node.system.classicSystem())
                         .toCompletableFuture()

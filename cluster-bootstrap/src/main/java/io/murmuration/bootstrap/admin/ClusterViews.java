@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Collects the views of other nodes for the console: through Pekko remoting, or from their management port if remoting
  * is silent. Thread-safe; one per ActorSystem.
  */
-final class ClusterViews implements Extension {
+public final class ClusterViews implements Extension {
     private static final Duration REMOTING_HEAD_START = Duration.ofMillis(200);
     private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(2);
     /** A stalled replica answers after two seconds at the latest. */
@@ -59,7 +59,7 @@ final class ClusterViews implements Extension {
     }
 
     /** From the first call on, this node answers the others. */
-    static ClusterViews of(ClassicActorSystemProvider system) {
+    public static ClusterViews of(ClassicActorSystemProvider system) {
         return ID.get(system);
     }
 
