@@ -32,6 +32,7 @@ final class ArchitectureTest {
     private static final String CODEC = "io.murmuration.codec";
     private static final String CORE = "io.murmuration.core..";
     private static final String MACHINE = "io.murmuration.machine..";
+    private static final String PEKKO = "io.murmuration.pekko";
     private static final String TOP = "io.murmuration";
 
     /** The JDK classes that the language needs and that have no outside effects. All others are forbidden. */
@@ -148,11 +149,20 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyActorsTheCodecAndTheApiUsePekko = noClasses()
             .that()
-            .resideOutsideOfPackages(TOP, TOP + ".spi", ACTOR + "..", CODEC + "..")
+            .resideOutsideOfPackages(TOP, TOP + ".spi", PEKKO, ACTOR + "..", CODEC + "..")
             .should()
             .dependOnClassesThat(resideInAnyPackage("org.apache.pekko..", "scala..", "com.typesafe.."))
             .because("the cores must run without Pekko")
             .allowEmptyShould(true);
+
+    /** {@code LibraryArchitectureTest} checks that no other package uses Pekko's internals. */
+    @ArchTest
+    static final ArchRule pekkosInternalsAreWrappedWithoutTheFramework = noClasses()
+            .that()
+            .resideInAPackage(PEKKO)
+            .should()
+            .dependOnClassesThat(resideInAPackage(TOP + "..")
+                    .and(DescribedPredicate.not(resideInAnyPackage(PEKKO, TOP + ".persistence.pekko"))));
 
     @ArchTest
     static final ArchRule coresDoNotDependOnTheLayersAboveThem = noClasses()

@@ -6,11 +6,11 @@ import io.murmuration.codec.cbor.InstanceFields;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
+import io.murmuration.pekko.PekkoInternals;
 import java.util.Arrays;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
-import org.apache.pekko.serialization.jackson.JacksonSerializer;
 
 /**
  * Encodes and verifies values with the Pekko serializer that the configuration binds them to. A serializer may return
@@ -58,10 +58,11 @@ record BoundEncoder(Serialization serialization, Serializer serializer, RoundTri
         return ValueEncoder.attempt(value, "can be encoded, but not decoded", () -> {
             Object copy = decode(serialization, encoded);
             // Pekko's Jackson serializers have Jackson's lossy defaults, which encoding again would not reveal.
-            Difference difference = serializer instanceof JacksonSerializer || InstanceFields.isJdk(value.getClass())
-                    ? roundTrip.compare(value, copy)
-                    : roundTrip.compareSerialized(
-                            value, copy, Arrays.equals(encoded.bytes(), serializer.toBinary(copy)));
+            Difference difference =
+                    PekkoInternals.jacksonMapper(serializer) != null || InstanceFields.isJdk(value.getClass())
+                            ? roundTrip.compare(value, copy)
+                            : roundTrip.compareSerialized(
+                                    value, copy, Arrays.equals(encoded.bytes(), serializer.toBinary(copy)));
             return new Checked(encoded, copy, difference);
         });
     }

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import io.murmuration.actor.StoredForms;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.pekko.PekkoInternals;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HexFormat;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
-import org.apache.pekko.serialization.jackson.JacksonSerializer;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
 import scala.concurrent.Await;
@@ -132,11 +132,11 @@ final class CommandReader implements AutoCloseable {
     private @Nullable JsonNode tree(Encoded command, Object decoded) {
         Option<Serializer> serializer =
                 SerializationExtension.get(system).serializerByIdentity().get(command.serializer());
-        if (serializer.isEmpty() || !(serializer.get() instanceof JacksonSerializer jackson)) {
+        ObjectMapper mapper = serializer.isEmpty() ? null : PekkoInternals.jacksonMapper(serializer.get());
+        if (mapper == null) {
             return null;
         }
         try {
-            ObjectMapper mapper = jackson.objectMapper();
             return new ObjectMapper().readTree(mapper.valueToTree(decoded).toString());
         } catch (JsonProcessingException | IllegalArgumentException e) {
             return null;

@@ -30,7 +30,6 @@ import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.ForkJoinExecutorConfigurator;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
-import org.apache.pekko.dispatch.ThreadPoolConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -365,9 +364,10 @@ public final class ElasticPool extends AbstractExecutorService {
             return scaled(size, "parallelism");
         }
 
-        private static int scaled(Config size, String key) {
-            return ThreadPoolConfig.scaledPoolSize(
-                    size.getInt(key + "-min"), size.getDouble(key + "-factor"), size.getInt(key + "-max"));
+        /** Sizes a pool as Pekko does. */
+        static int scaled(Config size, String key) {
+            int wanted = (int) Math.ceil(Runtime.getRuntime().availableProcessors() * size.getDouble(key + "-factor"));
+            return Math.min(Math.max(wanted, size.getInt(key + "-min")), size.getInt(key + "-max"));
         }
     }
 }

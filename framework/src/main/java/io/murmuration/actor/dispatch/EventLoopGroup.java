@@ -1,6 +1,7 @@
 package io.murmuration.actor.dispatch;
 
 import com.typesafe.config.Config;
+import io.murmuration.pekko.PekkoInternals;
 import io.murmuration.persistence.pekko.PekkoAssumption;
 import io.murmuration.persistence.pekko.PekkoVersion;
 import java.io.IOException;
@@ -15,16 +16,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.pekko.actor.ActorCell;
+import org.apache.pekko.actor.ActorContext;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutionContexts;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
-import org.apache.pekko.dispatch.Mailbox;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
-import org.apache.pekko.dispatch.ThreadPoolConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,13 +100,13 @@ public final class EventLoopGroup extends AbstractExecutorService {
         boolean urgent;
         int parent;
         try {
-            ActorCell cell = ACTOR_TASKS.holds() && task instanceof Mailbox mailbox ? mailbox.actor() : null;
-            if (cell == null) {
+            ActorContext actor = ACTOR_TASKS.holds() ? PekkoInternals.actorOf(task) : null;
+            if (actor == null) {
                 return false;
             }
             // These actors have little work and run first, so that load does not make this node appear dead.
-            urgent = URGENT.contains(cell.self().path().name());
-            parent = loops.size() == 1 ? 0 : System.identityHashCode(cell.parent());
+            urgent = URGENT.contains(actor.self().path().name());
+            parent = loops.size() == 1 ? 0 : System.identityHashCode(actor.parent());
         } catch (LinkageError changed) {
             ACTOR_TASKS.fail(changed.toString());
             return false;
@@ -200,10 +199,7 @@ public final class EventLoopGroup extends AbstractExecutorService {
             this.turnNanos = loops.withFallback(
                             prerequisites.settings().config().getConfig("murmuration.loops.loops"))
                     .getDuration("turn-max", TimeUnit.NANOSECONDS);
-            this.threads = ThreadPoolConfig.scaledPoolSize(
-                    loops.getInt("parallelism-min"),
-                    loops.getDouble("parallelism-factor"),
-                    loops.getInt("parallelism-max"));
+            this.threads = ElasticPool.Configurator.scaled(loops, "parallelism");
         }
 
         @Override

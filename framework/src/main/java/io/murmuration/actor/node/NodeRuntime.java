@@ -27,13 +27,12 @@ import io.murmuration.actor.group.ReplicaRemoval;
 import io.murmuration.actor.metrics.GroupProbe;
 import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.replica.NodeMemoryBudget;
-import io.murmuration.actor.replica.SnapshotsActor;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.codec.GroupCodec;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.persistence.pekko.PekkoAssumption;
+import io.murmuration.pekko.PekkoInternals;
 import io.murmuration.persistence.pekko.PekkoVersion;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -58,8 +57,6 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.serialization.Serializer;
-import org.apache.pekko.serialization.jackson.JacksonSerializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,9 +94,7 @@ public final class NodeRuntime {
      */
     public NodeRuntime(ActorSystem<?> system) {
         PekkoVersion.requireSupported();
-        PekkoAssumption.require("load snapshots", () -> SnapshotsActor.knowsProtocol());
-        PekkoAssumption.require(
-                "recognize Jackson serializers", () -> Serializer.class.isAssignableFrom(JacksonSerializer.class));
+        PekkoInternals.requireEssentials();
         PlaintextCheck.requireTlsIfConfigured(system.settings().config());
         this.system = system;
         this.metrics = NodeMetrics.of(system);

@@ -2,6 +2,7 @@ package io.murmuration.actor.node;
 
 import io.murmuration.Murmuration;
 import io.murmuration.Status;
+import io.murmuration.pekko.PekkoInternals;
 import io.murmuration.persistence.pekko.PekkoAssumption;
 import java.time.Duration;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.AbstractActorWithTimers;
@@ -23,15 +25,12 @@ import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.japi.function.Procedure3;
-import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.UniqueAddress;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.Option;
 
 /**
  * Runs {@link QuarantinePolicy}: feeds it Artery's events, sends its probes and reports, and publishes its verdict in
@@ -69,6 +68,7 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
     private final Map<String, ActorRef> connections = new HashMap<>();
     private List<Status> replicas = List.of();
     private long askGroupsAt;
+    private BiConsumer<UniqueAddress, String> quarantiner = (peer, reason) -> {};
 
     private QuarantineMonitor(Function<String, Optional<String>> whereIs) {
         this.whereIs = whereIs;
@@ -91,12 +91,7 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
         system.getEventStream().subscribe(getSelf(), ThisActorSystemQuarantinedEvent.class);
         ExtendedActorSystem extended = (ExtendedActorSystem) system;
         if (extended.provider().getDefaultAddress().hasGlobalScope()) {
-            QUARANTINES.check(() -> {
-                // Evaluating the reference links the method, without quarantining anything.
-                Procedure3<Address, Option<Object>, String> unused =
-                        ((RemoteActorRefProvider) extended.provider())::quarantine;
-                return true;
-            });
+            quarantiner = QUARANTINES.attempt(() -> PekkoInternals.quarantiner(extended.provider()), () -> quarantiner);
         }
     }
 
@@ -130,10 +125,8 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
     private void onRejected(UniqueAddress by) {
         String peer = hostAndPort(by.address());
         policy.rejectedBy(peer);
-        if (policy.quarantinesInReturn(peer)
-                && QUARANTINES.holds()
-                && ((ExtendedActorSystem) system).provider() instanceof RemoteActorRefProvider remote) {
-            remote.quarantine(by.address(), Option.apply(by.uid()), "It has quarantined this node");
+        if (policy.quarantinesInReturn(peer)) {
+            quarantiner.accept(by, "It has quarantined this node");
         }
         keepTicking();
     }

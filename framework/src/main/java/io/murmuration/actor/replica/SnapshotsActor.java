@@ -19,13 +19,13 @@ import io.murmuration.core.snapshot.Effect;
 import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.core.snapshot.Snapshots;
 import io.murmuration.core.snapshot.SnapshotsView;
+import io.murmuration.pekko.PluginClientActor;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.persistence.AbstractPersistentActorWithTimers;
 import org.apache.pekko.persistence.DeleteSnapshotFailure;
 import org.apache.pekko.persistence.DeleteSnapshotSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsFailure;
@@ -33,8 +33,6 @@ import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
-import org.apache.pekko.persistence.SnapshotProtocol.LoadSnapshotFailed;
-import org.apache.pekko.persistence.SnapshotProtocol.LoadSnapshotResult;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -90,12 +88,6 @@ public final class SnapshotsActor {
         return Adapter.toTyped(Adapter.actorOf(parent, props, name));
     }
 
-    /** {@return whether the replies to {@code loadSnapshot}, which are internal to Pekko, can be read} */
-    public static boolean knowsProtocol() {
-        return new LoadSnapshotResult(Option.empty(), 0).snapshot().isEmpty()
-                && new LoadSnapshotFailed(null).cause() == null;
-    }
-
     private Persistent started() {
         try {
             return new Persistent();
@@ -118,7 +110,7 @@ public final class SnapshotsActor {
     private record Completion(Runnable action) {}
 
     /** An inner class, because its superclass reads the plugin ids in its constructor. */
-    private final class Persistent extends AbstractPersistentActorWithTimers implements SnapshotsDriver.Storage {
+    private final class Persistent extends PluginClientActor implements SnapshotsDriver.Storage {
         private final BackgroundTasks background = new BackgroundTasks(
                 getContext().getSystem().dispatchers().lookup(DISPATCHER),
                 action -> getSelf().tell(new Completion(action), getSelf()));
@@ -167,12 +159,8 @@ public final class SnapshotsActor {
         }
 
         @Override
-        public void aroundPreStart() {
-            try {
-                super.aroundPreStart();
-            } catch (RuntimeException e) {
-                throw failed("The snapshot plugin cannot be started. Check murmuration.snapshot-plugin.", e);
-            }
+        protected void onPluginFailure(RuntimeException failure) {
+            failed("The snapshot plugin cannot be started. Check murmuration.snapshot-plugin.", failure);
         }
 
         @Override
@@ -182,11 +170,9 @@ public final class SnapshotsActor {
 
         @Override
         public Receive createReceive() {
-            return receiveBuilder()
+            return receiveLoads(found -> guarded(() -> loads.found(found)), cause -> guarded(() -> loads.failed(cause)))
                     .match(Completion.class, completion -> guarded(completion.action()))
                     .match(SnapshotsMessage.class, message -> guarded(() -> on(message)))
-                    .match(LoadSnapshotResult.class, result -> guarded(() -> loads.found(result.snapshot())))
-                    .match(LoadSnapshotFailed.class, result -> guarded(() -> loads.failed(result.cause())))
                     .match(
                             SaveSnapshotSuccess.class,
                             saved -> guarded(

@@ -11,6 +11,7 @@ import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.storage.JournalPrefix;
 import io.murmuration.core.model.storage.LastBallot;
+import io.murmuration.pekko.PluginClientActor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,7 +23,6 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.Recovery;
@@ -139,7 +139,7 @@ public final class StoreActor {
     }
 
     /** An inner class, because its superclass reads the plugin ids in its constructor. */
-    private final class Writer extends AbstractPersistentActor {
+    private final class Writer extends PluginClientActor {
         /** Null after recovery, because Log then owns the entries. */
         private @Nullable Replay replay = new Replay();
 
@@ -177,12 +177,8 @@ public final class StoreActor {
         }
 
         @Override
-        public void aroundPreStart() {
-            try {
-                super.aroundPreStart();
-            } catch (RuntimeException e) {
-                throw failed(pluginFailure(), e);
-            }
+        protected void onPluginFailure(RuntimeException failure) {
+            failed(pluginFailure(), failure);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.murmuration.actor.transport;
 
+import io.murmuration.pekko.ArteryStreams;
 import io.murmuration.persistence.pekko.PekkoAssumption;
 import java.time.Duration;
 import java.util.function.UnaryOperator;

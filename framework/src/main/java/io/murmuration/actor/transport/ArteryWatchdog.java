@@ -1,6 +1,7 @@
 package io.murmuration.actor.transport;
 
 import com.typesafe.config.Config;
+import io.murmuration.pekko.ArteryConnections;
 import io.murmuration.persistence.pekko.PekkoAssumption;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.murmuration.actor.transport;
 
 import io.murmuration.actor.Wire;
+import io.murmuration.pekko.PekkoInternals;
 import io.murmuration.persistence.pekko.PekkoAssumption;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.DeadLetter;
-import org.apache.pekko.actor.EmptyLocalActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 
@@ -34,7 +34,8 @@ public final class DeadLetterForwarder extends AbstractActor {
 
     @Override
     public void preStart() {
-        if (EMPTY_REFS.check(() -> isEmpty(resolve(getSelf().path().child("absent"))))) {
+        if (EMPTY_REFS.check(
+                () -> PekkoInternals.isAbsent(resolve(getSelf().path().child("absent"))))) {
             getContext().getSystem().getEventStream().subscribe(getSelf(), DeadLetter.class);
         } else {
             getContext().stop(getSelf());
@@ -48,16 +49,12 @@ public final class DeadLetterForwarder extends AbstractActor {
 
     private void forward(DeadLetter letter) {
         // Only an empty reference proves that no actor has seen the message, so forwarding makes no duplicate.
-        if (letter.message() instanceof Wire && isEmpty(letter.recipient())) {
+        if (letter.message() instanceof Wire && PekkoInternals.isAbsent(letter.recipient())) {
             ActorRef recipient = resolve(letter.recipient().path());
-            if (!(recipient instanceof EmptyLocalActorRef)) {
+            if (!PekkoInternals.isDead(recipient)) {
                 recipient.tell(letter.message(), ActorRef.noSender());
             }
         }
-    }
-
-    private static boolean isEmpty(ActorRef ref) {
-        return ref.getClass().equals(EmptyLocalActorRef.class);
     }
 
     private ActorRef resolve(ActorPath path) {

@@ -3,6 +3,7 @@ package io.murmuration.actor.transport;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.Peer;
+import io.murmuration.pekko.ForwardingRef;
 import io.murmuration.persistence.pekko.PekkoAssumption;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,9 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.actor.ActorCell;
-import org.apache.pekko.actor.ActorPath;
-import org.apache.pekko.actor.InternalActorRef;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -36,13 +36,13 @@ public final class GroupEndpoints {
 
     private static final List<String> CHILDREN = List.of(GATEWAY, ELECTION, LOG, MACHINE, SNAPSHOTS);
 
-    private final ActorCell parent;
-    private final Map<String, ForwardingRef> groups = new HashMap<>();
+    private final org.apache.pekko.actor.ActorContext parent;
+    private final Map<String, Runnable> removals = new HashMap<>();
     private final Map<String, ActorRef<? super Wire>> receivers = new ConcurrentHashMap<>();
 
     /** Creates the endpoints below an actor. Only that actor may call {@link #add} and {@link #remove}. */
     public GroupEndpoints(ActorContext<?> parent) {
-        this.parent = (ActorCell) Adapter.toClassic(parent);
+        this.parent = Adapter.toClassic(parent);
         addBundles();
     }
 
@@ -55,38 +55,33 @@ public final class GroupEndpoints {
         String name = "~probe";
         List<Wire> received = new ArrayList<>();
         Wire wire = new Wire(null, new Peer(name, new UUID(0, 0)), new NodeRpc.Left(name));
-        ForwardingRef above = forwardingRef(parent.self(), name, name);
-        ActorPath path = above.path().child(LOG);
-        above.addChild(LOG, new ForwardingRef(above, path, received::add));
-        register(name, above);
-        parent.self().provider().resolveActorRef(path).tell(wire, parent.self());
-        above.stop();
+        Runnable remove = register(name, Map.of(LOG, received::add));
+        ((ExtendedActorSystem) parent.system())
+                .provider()
+                .resolveActorRef(parent.self().path().child(name).child(LOG))
+                .tell(wire, parent.self());
+        remove.run();
         return received.contains(wire) && PekkoAssumption.isComplete(ForwardingRef.class);
     }
 
     /** The uid is only in the name by which the reference is found, so Artery picks the groups' inbound lane for it. */
     private void addBundles() {
         String[] names = Bundler.PATH.split("/", -1);
-        ForwardingRef above = forwardingRef(parent.self(), names[0], names[0]);
-        above.addChild(names[1], new ForwardingRef(above, above.path().child("all"), this::unpack));
-        register(names[0], above);
+        register(names[0], Map.of(names[1], this::unpack));
     }
 
     /** Creates the paths of a group. They drop messages until {@link #leadsTo} names a receiver. */
     public void add(String group) {
-        ForwardingRef forwarder = forwardingRef(parent.self(), group, group);
-        CHILDREN.forEach(child -> forwarder.addChild(child, forwardingRef(forwarder, child, group + "/" + child)));
-        register(group, forwarder);
-        groups.put(group, forwarder);
+        Map<String, Consumer<Wire>> children = new HashMap<>();
+        for (String child : CHILDREN) {
+            String path = group + "/" + child;
+            children.put(child, wire -> deliver(path, wire));
+        }
+        removals.put(group, register(group, children));
     }
 
-    private void register(String name, ForwardingRef child) {
-        parent.reserveChild(name);
-        var unused = parent.initChild(child);
-    }
-
-    private ForwardingRef forwardingRef(InternalActorRef above, String name, String path) {
-        return new ForwardingRef(above, above.path().child(name), wire -> deliver(path, wire));
+    private Runnable register(String name, Map<String, Consumer<Wire>> children) {
+        return ForwardingRef.register(parent, name, Wire.class, wire -> deliver(name, wire), children);
     }
 
     /** Runs on Artery's thread, so that the parts keep their place among the messages that were sent alone. */
@@ -105,9 +100,9 @@ public final class GroupEndpoints {
 
     /** Removes the paths of a group, if it has any. The name is free before the parent handles its next message. */
     public void remove(String group) {
-        ForwardingRef forwarder = groups.remove(group);
-        if (forwarder != null) {
-            forwarder.stop();
+        Runnable removal = removals.remove(group);
+        if (removal != null) {
+            removal.run();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.murmuration.actor.transport;
 
 import com.typesafe.config.Config;
+import io.murmuration.pekko.TcpChannel;
 import io.murmuration.persistence.pekko.PekkoAssumption;
 import io.murmuration.persistence.pekko.PekkoVersion;
 import java.util.Collections;
@@ -14,13 +15,9 @@ import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.dispatch.MessageQueue;
 import org.apache.pekko.dispatch.ProducesMessageQueue;
 import org.apache.pekko.dispatch.UnboundedMailbox;
-import org.apache.pekko.io.SelectionHandler.WorkerForCommand;
 import scala.Option;
 
-/**
- * The mailbox of Pekko's TCP selector actor, which gives each new connection a {@link LoopChannelRegistry}. Pekko has
- * no setting for who polls a socket, so this class and that one contain all use of its internal TCP classes.
- */
+/** The mailbox of Pekko's TCP selector actor, which passes each new socket to a {@link LoopChannelRegistry}. */
 public final class SelectorMailbox implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
     /**
      * The selectors are at {@code /IO-TCP/selectors/*}, and create each connection from a {@code WorkerForCommand} with
@@ -44,7 +41,7 @@ public final class SelectorMailbox implements MailboxType, ProducesMessageQueue<
      */
     public SelectorMailbox(ActorSystem.Settings settings, Config config) {
         PekkoVersion.requireSupported();
-        REDIRECTS.check(() -> Requests.isLinked() && LoopChannelRegistry.isLinked());
+        REDIRECTS.check(() -> TcpChannel.isLinked());
     }
 
     /** Warns if this mailbox is configured, but did not see Artery bind its TCP port. */
@@ -73,26 +70,14 @@ public final class SelectorMailbox implements MailboxType, ProducesMessageQueue<
             this.system = system;
         }
 
-        /** The one accessor that is first called in the selector actor, where an error would be fatal. */
-        static boolean isLinked() {
-            return new WorkerForCommand(null, null, null).childProps() == null;
-        }
-
         @Override
         public void enqueue(ActorRef receiver, Envelope envelope) {
-            super.enqueue(receiver, REDIRECTS.attempt(() -> redirected(envelope), () -> envelope));
-        }
-
-        private Envelope redirected(Envelope envelope) {
-            if (!(envelope.message() instanceof WorkerForCommand request)) {
-                return envelope;
+            Envelope redirected = REDIRECTS.attempt(
+                    () -> TcpChannel.redirect(envelope, new LoopChannelRegistry(system)::register), () -> envelope);
+            if (redirected.message() != envelope.message()) {
+                REDIRECTED.add(system);
             }
-            REDIRECTED.add(system);
-            WorkerForCommand redirected = new WorkerForCommand(
-                    request.apiCommand(),
-                    request.commander(),
-                    pekkos -> request.childProps().apply(new LoopChannelRegistry(system, pekkos)));
-            return envelope.copy(redirected, envelope.sender());
+            super.enqueue(receiver, redirected);
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.murmuration.actor.transport;
+package io.murmuration.pekko;
 
 import java.util.Collection;
 import java.util.List;
@@ -9,12 +9,12 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.io.Tcp;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Finds Artery's connections for the {@link ArteryWatchdog}, and contains all its use of Pekko's internals. */
-final class ArteryConnections {
+/** Finds Artery's connections. */
+public final class ArteryConnections {
     private ArteryConnections() {}
 
     /** Returns the actors of the outbound connections to a {@code host:port}. */
-    static List<ActorRef> to(ActorSystem system, String address) {
+    public static List<ActorRef> to(ActorSystem system, String address) {
         return descendants(Tcp.get(system).manager())
                 .filter(actor -> streamsTo(actor, address))
                 .map(ActorRef.class::cast)

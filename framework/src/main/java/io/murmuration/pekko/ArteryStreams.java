@@ -1,4 +1,4 @@
-package io.murmuration.actor.transport;
+package io.murmuration.pekko;
 
 import java.util.Arrays;
 import java.util.List;
@@ -15,17 +15,17 @@ import org.apache.pekko.stream.scaladsl.RestartWithBackoffLogic;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Finds abandoned streams for the {@link ArteryStreamSweeper}, and contains all its use of Pekko's internals. */
-final class ArteryStreams {
+/** Finds the outbound streams that Artery has abandoned. */
+public final class ArteryStreams {
     private ArteryStreams() {}
 
     /** Returns the materializer that runs Artery's streams. */
-    static Materializer materializer(ExtendedActorSystem system) {
+    public static Materializer materializer(ExtendedActorSystem system) {
         return ((ArteryTransport) ((RemoteActorRefProvider) system.provider()).transport()).materializer();
     }
 
     /** Returns the actors of a materializer's abandoned streams. */
-    static List<ActorRef> abandoned(Materializer materializer) {
+    public static List<ActorRef> abandoned(Materializer materializer) {
         return CollectionConverters.asJavaCollection(((ActorRefWithCell) materializer.supervisor()).children()).stream()
                 .filter(ArteryStreams::isAbandoned)
                 .toList();
