@@ -26,8 +26,9 @@ final class TidyTest {
             List.of("framework/", "persistence/", "sharding/", "cluster-bootstrap/", "testkit/", "chaos/");
 
     /** Packages whose types are public only so that their neighbors can use them. */
-    private static final Pattern INTERNAL = Pattern.compile(
-            "/io/murmuration/(actor|codec|core|bootstrap/(admin|health)|(persistence|sharding|testkit/sim|tool)/\\w+)/");
+    private static final Pattern INTERNAL =
+            Pattern.compile("/io/murmuration/(actor|codec|core|bootstrap/(admin|health)|"
+                    + "(persistence|sharding|testkit/sim|tool)/\\w+)/");
 
     private static final Pattern LINK = Pattern.compile("\\]\\(<?([^)\\s>]+)|^\\[[^\\]]+\\]: (\\S+)");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.Group;
 import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.actor.codec.CodecTypes;
 import io.murmuration.codec.cbor.IterationOrder;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;

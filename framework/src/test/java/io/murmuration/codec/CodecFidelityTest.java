@@ -15,6 +15,7 @@ import io.murmuration.Group;
 import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.actor.cbor.RoundTrip;
+import io.murmuration.actor.codec.CodecTypes;
 import io.murmuration.codec.cbor.BlocksInput;
 import io.murmuration.codec.cbor.BlocksOutput;
 import io.murmuration.codec.cbor.CborTags;

@@ -2,6 +2,7 @@ package io.murmuration.codec;
 
 import io.murmuration.Group;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.codec.CodecTypes;
 import io.murmuration.actor.format.WireSamples;
 import io.murmuration.actor.format.WireSerializer;
 import io.murmuration.core.model.Codec;

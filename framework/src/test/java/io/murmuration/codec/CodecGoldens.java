@@ -58,8 +58,7 @@ public final class CodecGoldens {
         Map<String, Map<String, byte[]>> files = new TreeMap<>();
         samples.forEach((label, sample) -> {
             byte[] bytes = serializer.toBinary(sample);
-            String file =
-                    type.apply(sample).getSimpleName() + ".v" + bytes[0] + "." + serializer.manifest(sample) + ".hex";
+            String file = nameOf(type.apply(sample)) + ".v" + bytes[0] + "." + serializer.manifest(sample) + ".hex";
             files.computeIfAbsent(file, any -> new LinkedHashMap<>()).put(label, bytes);
         });
         return files;
@@ -123,5 +122,17 @@ public final class CodecGoldens {
         Map<String, String> hex = new LinkedHashMap<>();
         byLabel.forEach((label, bytes) -> hex.put(label, HexFormat.of().formatHex(bytes)));
         return hex;
+    }
+
+    /** The files keep the names that their types had in the releases. */
+    public static String nameOf(Class<?> type) {
+        return switch (type.getSimpleName()) {
+            case "BootstrapProbe" -> "AreYouEmpty";
+            case "GroupExists" -> "Knows";
+            case "CreateGroup" -> "Found";
+            case "LeaderAnnouncement" -> "Leads";
+            case "ControlReply" -> "Ruled";
+            default -> type.getSimpleName();
+        };
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.Group;
+import io.murmuration.actor.codec.CodecTypes;
 import io.murmuration.codec.cbor.BlocksInput;
 import io.murmuration.codec.cbor.BlocksOutput;
 import io.murmuration.core.model.Blocks;

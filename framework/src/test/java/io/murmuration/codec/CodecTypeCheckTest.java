@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.murmuration.Group;
+import io.murmuration.actor.codec.CodecTypes;
 import io.murmuration.machine.Command;
 import java.net.URL;
 import java.net.URLClassLoader;

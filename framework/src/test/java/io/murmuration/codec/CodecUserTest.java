@@ -7,15 +7,16 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.Group;
 import io.murmuration.actor.cbor.CborSerializer;
-import io.murmuration.codec.CodecTypes.Add;
-import io.murmuration.codec.CodecTypes.Answer;
-import io.murmuration.codec.CodecTypes.Circle;
-import io.murmuration.codec.CodecTypes.Color;
-import io.murmuration.codec.CodecTypes.Inner;
-import io.murmuration.codec.CodecTypes.Nothing;
-import io.murmuration.codec.CodecTypes.Rich;
-import io.murmuration.codec.CodecTypes.Shape;
-import io.murmuration.codec.CodecTypes.Square;
+import io.murmuration.actor.codec.CodecTypes;
+import io.murmuration.actor.codec.CodecTypes.Add;
+import io.murmuration.actor.codec.CodecTypes.Answer;
+import io.murmuration.actor.codec.CodecTypes.Circle;
+import io.murmuration.actor.codec.CodecTypes.Color;
+import io.murmuration.actor.codec.CodecTypes.Inner;
+import io.murmuration.actor.codec.CodecTypes.Nothing;
+import io.murmuration.actor.codec.CodecTypes.Rich;
+import io.murmuration.actor.codec.CodecTypes.Shape;
+import io.murmuration.actor.codec.CodecTypes.Square;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
@@ -184,7 +185,8 @@ public class CodecUserTest {
         Codec find = codec(0L, CodecTypes.Find.class);
         Codec attempt = codec(0L, CodecTypes.Try.class);
 
-        assertThat(names.encode(inners).manifest()).isEqualTo("java.util.List<io.murmuration.codec.CodecTypes$Inner>");
+        assertThat(names.encode(inners).manifest())
+                .isEqualTo("java.util.List<io.murmuration.actor.codec.CodecTypes$Inner>");
         assertThat(names.decode(names.encode(inners))).isEqualTo(inners);
         assertThat(find.decode(find.encode(Optional.of(new Circle(1))))).isEqualTo(Optional.of(new Circle(1)));
         assertThat(find.decode(find.encode(Optional.empty()))).isEqualTo(Optional.empty());

@@ -3,6 +3,7 @@ package io.murmuration.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.Group;
+import io.murmuration.actor.codec.CodecTypes;
 import io.murmuration.actor.replica.DecodeCheck;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;

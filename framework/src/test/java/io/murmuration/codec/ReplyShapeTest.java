@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.murmuration.Group;
 import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.actor.codec.CodecTypes;
 import io.murmuration.machine.Command;
 import java.util.List;
 import java.util.Map;

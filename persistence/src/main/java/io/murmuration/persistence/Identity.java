@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Identity(String node, UUID journal) {
 
+    /** The name of the file in a data directory. */
     public static final String FILE = "node.id";
+
     static final String UNFINISHED_FILE = FILE + SegmentId.UNFINISHED_SUFFIX;
     private static final String TITLE = "murmuration data folder, format 1";
     private static final int BYTES_MAX = 4096;

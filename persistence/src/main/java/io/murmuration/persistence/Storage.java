@@ -167,10 +167,12 @@ public final class Storage implements AutoCloseable {
         }
     }
 
+    /** {@return the journal} */
     public Journal journal() {
         return journal;
     }
 
+    /** {@return the snapshot files} */
     public SnapshotFolder snapshots() {
         return snapshots;
     }

@@ -8,12 +8,14 @@ import java.util.UUID;
  */
 public sealed interface FoundingRpc extends Rpc {
     /**
-     * The incarnation under which a client sends {@link BootstrapProbe}. A leader must not add it as the node's replica,
-     * which may be about to take the client's place.
+     * The incarnation under which a client sends {@link BootstrapProbe}. A leader must not add it as the node's
+     * replica, which may be about to take the client's place.
      */
     UUID CLIENT = new UUID(0x636c69656e74L, 0);
 
-    /** The incarnation under which a halted replica repeats {@link GroupExists}. A client must not take it for a member. */
+    /**
+     * The incarnation under which a halted replica repeats {@link GroupExists}. A client must not take it for a member.
+     */
     UUID HALTED = new UUID(0x68616c746564L, 0);
 
     /** Asks whether the receiver has ever taken part in this group. */
@@ -82,8 +84,8 @@ public sealed interface FoundingRpc extends Rpc {
     record Deleted(UUID group, long index) implements FoundingRpc {}
 
     /**
-     * Takes the place of both {@link BootstrapProbe} and {@link Empty} on a node that holds a restored backup and no group
-     * yet, so that it never counts toward the bootstrap of an empty group.
+     * Takes the place of both {@link BootstrapProbe} and {@link Empty} on a node that holds a restored backup and no
+     * group yet, so that it never counts toward the bootstrap of an empty group.
      *
      * @param incarnation the sender's incarnation, which is durable
      * @param origin the {@link RestorePoint#origin} of its backup

@@ -82,7 +82,7 @@ class WireGoldenTest {
     }
 
     private static Set<String> names(Set<Class<?>> types) {
-        return types.stream().map(Class::getSimpleName).collect(Collectors.toSet());
+        return types.stream().map(CodecGoldens::nameOf).collect(Collectors.toSet());
     }
 
     private static Set<String> types(CodecGoldens goldens) {

@@ -113,7 +113,8 @@ class PeerMonitorTest {
             assertThat(effects.size() - before).isLessThan(40);
         }
         assertThat(effects)
-                .containsAll(cluster.stream().map(node -> node + " BootstrapProbe").toList());
+                .containsAll(
+                        cluster.stream().map(node -> node + " BootstrapProbe").toList());
 
         effects.clear();
         monitor.suggested(List.of("new"), now);
@@ -375,7 +376,8 @@ class PeerMonitorTest {
         monitor.tick(List.of("n1", "n2", "n9"), 2 * T);
         monitor.on(peer("n2"), OWN, new FoundingRpc.GroupExists(OWN, members("n2", "n4"), members("n1", "n2")), 2 * T);
 
-        assertThat(effects).containsExactly("n9 BootstrapProbe", "n2 BootstrapProbe", "n2 IsDeleted", "n4 BootstrapProbe");
+        assertThat(effects)
+                .containsExactly("n9 BootstrapProbe", "n2 BootstrapProbe", "n2 IsDeleted", "n4 BootstrapProbe");
         monitor.leaderKnown(true, 2 * T);
         for (long tick = 2; tick <= 5; tick++) {
             monitor.tick(List.of(), tick * 2 * T);

@@ -139,9 +139,8 @@ final class ImageMutants {
                         .caughtByUnitTest(TESTS + "DivergenceDetectorTest#countsOnlyTheVotersAtThatIndex"),
                 Mutant.of("diverged replica keeps running", "divergence", "clients are served a diverged state")
                         .patch(DIVERGENCE, ": diverged(index, value, round);", ": agree(index);")
-                        .caughtByUnitTest(
-                                TESTS
-                                        + "DivergenceDetectorTest#machineReportsAtFixedIndicesAndStopsWithoutAnsweringOnDivergence"),
+                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#"
+                                + "machineReportsAtFixedIndicesAndStopsWithoutAnsweringOnDivergence"),
                 Mutant.of(
                                 "diverged replica replies before it stops",
                                 "divergence",
@@ -150,9 +149,8 @@ final class ImageMutants {
                                 MACHINE,
                                 "if (failure instanceof Diverged) {",
                                 "if (failure instanceof Diverged && answers.effects().isEmpty()) {")
-                        .caughtByUnitTest(
-                                TESTS
-                                        + "DivergenceDetectorTest#machineReportsAtFixedIndicesAndStopsWithoutAnsweringOnDivergence"),
+                        .caughtByUnitTest(TESTS + "DivergenceDetectorTest#"
+                                + "machineReportsAtFixedIndicesAndStopsWithoutAnsweringOnDivergence"),
                 Mutant.of(
                                 "replaced state compared",
                                 "divergence",

@@ -63,8 +63,8 @@ final class LeadershipMutants {
                                 "core/election/LeaderTracker.java",
                                 "mark != null && now - mark.getValue() < state.timeout;",
                                 "mark != null;")
-                        .caughtByUnitTest(
-                                "io.murmuration.core.election.CandidacyTest#campaignNowOlderThanAnElectionTimeoutIsIgnored"),
+                        .caughtByUnitTest("io.murmuration.core.election.CandidacyTest#"
+                                + "campaignNowOlderThanAnElectionTimeoutIsIgnored"),
                 Mutant.of(
                                 "stopping node reports itself healthy",
                                 "graceful shutdown",

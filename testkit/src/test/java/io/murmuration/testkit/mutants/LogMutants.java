@@ -241,9 +241,8 @@ final class LogMutants {
                                 "durability",
                                 "the write of a replaced entry marks its replacement as durable")
                         .patch(DURABILITY, "earlier.last = Math.min(earlier.last, first - 1);", "")
-                        .caughtByUnitTest(
-                                TESTS
-                                        + "LogFollowerTest#entryThatIsReplacedAndRewrittenIsAcknowledgedOnlyAfterItsLastWrite"));
+                        .caughtByUnitTest(TESTS + "LogFollowerTest#"
+                                + "entryThatIsReplacedAndRewrittenIsAcknowledgedOnlyAfterItsLastWrite"));
     }
 
     static List<Mutant> answers() {

@@ -53,8 +53,8 @@ final class OtherMutants {
                                 "return inFlight == null ? List.of(new Send(to, new Empty(self.incarnation())))"
                                         + " : List.of();",
                                 "return List.of(new Send(to, new Empty(self.incarnation())));")
-                        .caughtByUnitTest(
-                                "io.murmuration.core.bootstrap.BootstrapTest#reportsEmptyOnlyOnceItsIncarnationIsDurable"));
+                        .caughtByUnitTest("io.murmuration.core.bootstrap.BootstrapTest#"
+                                + "reportsEmptyOnlyOnceItsIncarnationIsDurable"));
     }
 
     static List<Mutant> machine() {
@@ -85,9 +85,12 @@ final class OtherMutants {
                                 "sequence number below the lowest applied",
                                 "sessions",
                                 "a late copy of an answered command takes effect again")
-                        .patch(SESSIONS, "if (proposed.sequence() < session.lowest) {", "if (proposed.sequence() < 0) {")
-                        .caughtByUnitTest(
-                                "io.murmuration.core.apply.SessionsTest#neverAppliesASequenceNumberBelowTheLowWatermark"),
+                        .patch(
+                                SESSIONS,
+                                "if (proposed.sequence() < session.lowest) {",
+                                "if (proposed.sequence() < 0) {")
+                        .caughtByUnitTest("io.murmuration.core.apply.SessionsTest#"
+                                + "neverAppliesASequenceNumberBelowTheLowWatermark"),
                 Mutant.of(
                                 "unknown session treated as new",
                                 "thesis 6.3",
@@ -148,8 +151,8 @@ final class OtherMutants {
                                 "core/client/SentCopies.java",
                                 "int sent() {",
                                 "void forget() { open = NONE; } int sent() {")
-                        .caughtByUnitTest(
-                                "io.murmuration.core.client.RenewalTest#unansweredCommandOfAnEndedSessionFailsAsUnknown"),
+                        .caughtByUnitTest("io.murmuration.core.client.RenewalTest#"
+                                + "unansweredCommandOfAnEndedSessionFailsAsUnknown"),
                 Mutant.of(
                                 "lowest sequence number skips pending commands",
                                 "sessions",
@@ -174,16 +177,20 @@ final class OtherMutants {
                                 "a command gets the reply of an older one with the same sequence number")
                         .patch(
                                 COMMANDS,
-                                "if (!outcomes.gatewayId().equals(gatewayId) || session == 0 || outcomes.session() != session) {",
+                                "if (!outcomes.gatewayId().equals(gatewayId) || session == 0"
+                                        + " || outcomes.session() != session) {",
                                 "if (session == 0) {")
                         .caughtBy("TRUE_ANSWER", "REAL_TIME"),
                 Mutant.of(
                                 "refusal for another Gateway instance accepted",
                                 "command outcomes",
                                 "a late refusal counts for a copy that was not refused")
-                        .patch(COMMANDS, "if (!refused.gatewayId().equals(gatewayId)) {", "if (refused.sequences() == null) {")
-                        .caughtByUnitTest(
-                                "io.murmuration.core.client.CommandTrackerTest#ignoresAnswersForAnotherGatewayInstanceOrSession"),
+                        .patch(
+                                COMMANDS,
+                                "if (!refused.gatewayId().equals(gatewayId)) {",
+                                "if (refused.sequences() == null) {")
+                        .caughtByUnitTest("io.murmuration.core.client.CommandTrackerTest#"
+                                + "ignoresAnswersForAnotherGatewayInstanceOrSession"),
                 Mutant.of(
                                 "read shares an earlier read index",
                                 "reads",

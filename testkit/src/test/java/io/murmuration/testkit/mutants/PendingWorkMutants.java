@@ -75,7 +75,8 @@ final class PendingWorkMutants {
                                 STATE,
                                 "} else if (aborted == null) { Folded<S> folded = admitted(timer,",
                                 "} else if (aborted == null && (enforcesBacklog"
-                                        + " || io.murmuration.core.apply.leader.UnreadableValues" + ".whyNot(timer, machine, codec) == null)) {"
+                                        + " || io.murmuration.core.apply.leader.UnreadableValues"
+                                        + ".whyNot(timer, machine, codec) == null)) {"
                                         + " Folded<S> folded = admitted(timer,")
                         .patch(
                                 STATE,

@@ -49,8 +49,8 @@ final class QuiescenceMutants {
                                 QUIESCENCE,
                                 "a node that became quiescent first is not notified")
                         .patch(VIGIL, "new TreeSet<>(instances.keySet())", "new TreeSet<>()")
-                        .caughtByUnitTest(
-                                "io.murmuration.core.election.VigilTest#stoppedGroupNotifiesTheNodesThatMayBeMonitoringIt"),
+                        .caughtByUnitTest("io.murmuration.core.election.VigilTest#"
+                                + "stoppedGroupNotifiesTheNodesThatMayBeMonitoringIt"),
                 Mutant.of("silent node not detected", QUIESCENCE, "a dead node counts as alive")
                         .patch(VIGIL, "now - those.heardAt >= 3 * interval()", "now - those.heardAt < 0")
                         .amongGroups(GROUPS)
@@ -80,8 +80,8 @@ final class QuiescenceMutants {
                                 LEADERSHIP,
                                 "leaveQuiescence(now); quiet = false; if (lease.holds(now)) {",
                                 "if (quiescent || lease.holds(now)) {")
-                        .caughtByUnitTest(
-                                "io.murmuration.core.election.QuiescenceTest#readWakesTheGroupAndWaitsForANewHeartbeatRound"),
+                        .caughtByUnitTest("io.murmuration.core.election.QuiescenceTest#"
+                                + "readWakesTheGroupAndWaitsForANewHeartbeatRound"),
                 Mutant.of(
                                 "quiescent follower not woken",
                                 QUIESCENCE,
@@ -97,7 +97,7 @@ final class QuiescenceMutants {
                                 LEADER_TRACKER,
                                 "heartbeat.round() < since || (heartbeat.round() == since && heartbeat.doze())",
                                 "heartbeat.round() < 0")
-                        .caughtByUnitTest(
-                                "io.murmuration.core.election.QuiescenceTest#reorderedQuiesceHeartbeatDoesNotQuiesceAFollower"));
+                        .caughtByUnitTest("io.murmuration.core.election.QuiescenceTest#"
+                                + "reorderedQuiesceHeartbeatDoesNotQuiesceAFollower"));
     }
 }

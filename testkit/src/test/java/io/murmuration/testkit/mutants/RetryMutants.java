@@ -15,8 +15,8 @@ final class RetryMutants {
                                 "thesis 6.3",
                                 "a command whose first outcome was lost is applied twice")
                         .patch(COMMANDS, "if (command.copies.oneAtMost()) {", "if (command.copies.sent() > 0) {")
-                        .caughtByUnitTest(
-                                "io.murmuration.core.client.RenewalTest#failsAsUnknownIfAnEarlierAttemptMayHaveBeenApplied"),
+                        .caughtByUnitTest("io.murmuration.core.client.RenewalTest#"
+                                + "failsAsUnknownIfAnEarlierAttemptMayHaveBeenApplied"),
                 Mutant.of(
                                 "not retried in a new session",
                                 "thesis 6.3",

@@ -1,9 +1,10 @@
-package io.murmuration.codec;
+package io.murmuration.actor.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.murmuration.codec.Releases;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.machine.Command;

@@ -1,4 +1,4 @@
-package io.murmuration.codec;
+package io.murmuration.actor.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,10 +9,12 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import io.murmuration.Group;
-import io.murmuration.codec.CodecTypes.Circle;
-import io.murmuration.codec.CodecTypes.Color;
-import io.murmuration.codec.CodecTypes.Shape;
-import io.murmuration.codec.CodecTypes.Square;
+import io.murmuration.actor.codec.CodecTypes.Circle;
+import io.murmuration.actor.codec.CodecTypes.Color;
+import io.murmuration.actor.codec.CodecTypes.Shape;
+import io.murmuration.actor.codec.CodecTypes.Square;
+import io.murmuration.codec.CodecUserTest;
+import io.murmuration.codec.GroupCodec;
 import io.murmuration.core.apply.TestCodec;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;

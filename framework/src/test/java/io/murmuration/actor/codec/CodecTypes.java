@@ -1,4 +1,4 @@
-package io.murmuration.codec;
+package io.murmuration.actor.codec;
 
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.machine.Applied;
@@ -27,9 +27,9 @@ public final class CodecTypes {
 
     public record Add(long amount) implements Change {}
 
-    record Reset() implements Change {}
+    public record Reset() implements Change {}
 
-    enum Color {
+    public enum Color {
         RED,
         GREEN {
             @Override
@@ -43,26 +43,26 @@ public final class CodecTypes {
         }
     }
 
-    sealed interface Shape {}
+    public sealed interface Shape {}
 
     public record Circle(double radius) implements Shape {}
 
-    sealed interface Polygon extends Shape {}
+    public sealed interface Polygon extends Shape {}
 
-    record Square(int side) implements Polygon {}
+    public record Square(int side) implements Polygon {}
 
-    record Group(List<Shape> parts, Map<String, Shape> named) implements Polygon {}
+    public record Group(List<Shape> parts, Map<String, Shape> named) implements Polygon {}
 
-    enum Nothing implements Shape {
+    public enum Nothing implements Shape {
         NOTHING,
         REALLY_NOTHING {}
     }
 
-    record Inner(String text, Optional<Inner> next) {}
+    public record Inner(String text, Optional<Inner> next) {}
 
     /** Holds nearly everything that a record may hold. */
     @SuppressWarnings("ArrayRecordComponent") // users may have them, and equals looks into them here
-    record Rich(
+    public record Rich(
             byte[] bytes,
             Optional<String> maybe,
             OptionalLong number,
@@ -110,31 +110,31 @@ public final class CodecTypes {
         }
     }
 
-    record Answer(Shape shape, Optional<Color> color) {}
+    public record Answer(Shape shape, Optional<Color> color) {}
 
-    record Names(String prefix) implements Command<List<Inner>> {}
+    public record Names(String prefix) implements Command<List<Inner>> {}
 
-    record Find(String key) implements Command<Optional<Shape>> {}
+    public record Find(String key) implements Command<Optional<Shape>> {}
 
-    record Count() implements Command<Map<String, Long>> {}
+    public record Count() implements Command<Map<String, Long>> {}
 
-    record Draw(String what) implements Command<Shape> {}
+    public record Draw(String what) implements Command<Shape> {}
 
-    record Paint(Color color) implements Command<Color>, Serializable {
+    public record Paint(Color color) implements Command<Color>, Serializable {
         private static final long serialVersionUID = 1L;
     }
 
-    sealed interface Result<T> {}
+    public sealed interface Result<T> {}
 
-    record Ok<T>(T value) implements Result<T> {}
+    public record Ok<T>(T value) implements Result<T> {}
 
-    record Bad<T>(String why) implements Result<T> {}
+    public record Bad<T>(String why) implements Result<T> {}
 
-    record Try(int times) implements Command<Result<Inner>> {}
+    public record Try(int times) implements Command<Result<Inner>> {}
 
     /** Its validation rejects every generated sample. */
-    record Picky(String code) implements Command<Long> {
-        Picky {
+    public record Picky(String code) implements Command<Long> {
+        public Picky {
             if (!Objects.requireNonNull(code).startsWith("code-")) {
                 throw new IllegalArgumentException("no code: " + code);
             }

@@ -1,7 +1,8 @@
-package io.murmuration.codec;
+package io.murmuration.actor.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.codec.Releases;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Command;
 import java.math.BigDecimal;
