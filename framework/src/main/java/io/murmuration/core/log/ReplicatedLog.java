@@ -134,11 +134,10 @@ public final class ReplicatedLog {
             deferred.hold(from, message);
         } else if (message instanceof AppendEntries request) {
             request(from, request, now);
-        } else if (message instanceof LogRpc.SnapshotOffer
-                || message instanceof LogRpc.Distrusted
-                || message instanceof LogRpc.ConfirmLevel
-                || message instanceof LogRpc.LineageIs) {
-            told(from, message, now);
+        } else if (message instanceof LogRpc.FromLeader) {
+            if (current(from, message)) {
+                follower.receiveFromLeader(from, message, now);
+            }
         } else if (leader != null && message.term() == fence) {
             leader.reply(from, message, now);
         }
@@ -429,12 +428,6 @@ public final class ReplicatedLog {
             members.leaderHeard();
             follower.append(from, request, now);
             proposals.settle(state, follower.hint());
-        }
-    }
-
-    private void told(Peer from, LogRpc message, long now) {
-        if (current(from, message)) {
-            follower.receiveFromLeader(from, message, now);
         }
     }
 

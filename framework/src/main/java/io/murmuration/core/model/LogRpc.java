@@ -22,6 +22,9 @@ public sealed interface LogRpc extends Rpc {
      */
     long sequence();
 
+    /** What only a leader sends. All others are for the leader. */
+    sealed interface FromLeader extends LogRpc {}
+
     /**
      * The leader's entries for a follower.
      *
@@ -33,7 +36,7 @@ public sealed interface LogRpc extends Rpc {
      * @param nonce the nonce of the leader's {@link Epoch}, or {@link Epoch#NO_NONCE}
      */
     record AppendEntries(long term, long sequence, EntryId previous, List<Entry> entries, long commit, long nonce)
-            implements LogRpc {
+            implements FromLeader {
         /** Copies the list. */
         public AppendEntries {
             entries = List.copyOf(entries);
@@ -115,7 +118,7 @@ public sealed interface LogRpc extends Rpc {
      * @param sequence the message's number, counted per follower and term
      * @param snapshot the snapshot's holder and last entry
      */
-    record SnapshotOffer(long term, long sequence, SnapshotRpc.Held snapshot) implements LogRpc {}
+    record SnapshotOffer(long term, long sequence, SnapshotRpc.Held snapshot) implements FromLeader {}
 
     /**
      * Tells a follower that it has lost entries that it acknowledged. For the rest of the term, the leader neither
@@ -126,7 +129,7 @@ public sealed interface LogRpc extends Rpc {
      * @param incarnation the affected incarnation; needed because messages for a lost incarnation reach its successor
      * @param acknowledged the last index that it had acknowledged
      */
-    record Distrusted(long term, long sequence, UUID incarnation, long acknowledged) implements LogRpc {}
+    record Distrusted(long term, long sequence, UUID incarnation, long acknowledged) implements FromLeader {}
 
     /**
      * Asks a follower which feature level it allows now. Sent only to followers that have announced a level, because
@@ -136,7 +139,7 @@ public sealed interface LogRpc extends Rpc {
      * @param sequence the leader's count of confirmation rounds in this term; 0 outside a round
      * @param asksVersion whether the response is to include the machine version, which older leaders cannot read
      */
-    record ConfirmLevel(long term, long sequence, boolean asksVersion) implements LogRpc {
+    record ConfirmLevel(long term, long sequence, boolean asksVersion) implements FromLeader {
         /** Asks only for the level. */
         public ConfirmLevel(long term, long sequence) {
             this(term, sequence, false);
@@ -167,7 +170,7 @@ public sealed interface LogRpc extends Rpc {
      * @param lineage the leaderships
      * @param active whether the leader's log has activated {@link FeatureLevel#LINEAGE}
      */
-    record LineageIs(long term, long sequence, Lineage lineage, boolean active) implements LogRpc {}
+    record LineageIs(long term, long sequence, Lineage lineage, boolean active) implements FromLeader {}
 
     /**
      * The follower has dropped a message because it lacks the leader's {@link LineageIs}.
