@@ -10,12 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param group the group's name
  * @param groupId the group's random id, or empty if this node does not know it yet
  * @param node this node's name
- * @param role {@code leader}, {@code follower}, {@code candidate}, {@code pre-candidate} or <code>learner</code> (a
- *     non-voter that is being added or was removed). A replica that is not participating reports {@code recovering},
- *     {@code founding} (bootstrapping), {@code waiting} (the group exists, but this node lost its disk or has not been
- *     added yet), {@code stopped}, {@code stalled} (running, but not reporting its status), {@code forked} (members
- *     have conflicting histories), {@code duplicate} (its group was bootstrapped by mistake) or {@code superseded} (its
- *     group was recovered from another member)
+ * @param role the label of {@link #replicaRole}, such as {@code leader}
  * @param term the current term
  * @param leader the leader known to this node, or null
  * @param last the index of the last entry in this node's log
@@ -190,6 +185,15 @@ public record Status(
         this(
                 group, groupId, node, role, term, leader, last, durable, commit, applied, snapshot, logBytes, members,
                 outgoing, learners, change, matched, why, 0);
+    }
+
+    /**
+     * {@return what this replica is doing}
+     *
+     * @since 0.3.0
+     */
+    public ReplicaRole replicaRole() {
+        return ReplicaRole.of(role);
     }
 
     /**

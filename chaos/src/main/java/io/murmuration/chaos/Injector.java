@@ -1,5 +1,6 @@
 package io.murmuration.chaos;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.chaos.Schedule.Step;
 import io.murmuration.testkit.jvm.JvmNetwork;
 import java.time.Duration;
@@ -309,7 +310,7 @@ final class Injector {
                 nodes.await(
                         WITHIN,
                         () -> nodes.statuses(List.of(node)).values().stream()
-                                .anyMatch(status -> status.role().equals("waiting"))),
+                                .anyMatch(status -> status.role() == ReplicaRole.WAITING)),
                 "it came back in the role waiting");
         fault.confirm(change(targets.last(), "replace", node).contains(node), "replace made it a voter");
     }

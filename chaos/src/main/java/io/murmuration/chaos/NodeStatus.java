@@ -1,5 +1,6 @@
 package io.murmuration.chaos;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
 import java.util.Objects;
 
@@ -8,7 +9,7 @@ import java.util.Objects;
  *
  * @param voters how many voters it knows, or 0 while the configuration has learners or outgoing voters
  */
-record NodeStatus(String role, long term, String leader, long commit, int voters, String why) {
+record NodeStatus(ReplicaRole role, long term, String leader, long commit, int voters, String why) {
     static String line(Status status) {
         boolean settled = status.outgoing().isEmpty() && status.learners().isEmpty();
         return status.role() + " " + status.term() + " " + Objects.requireNonNullElse(status.leader(), "nobody") + " "
@@ -19,7 +20,7 @@ record NodeStatus(String role, long term, String leader, long commit, int voters
     static NodeStatus parse(String line) {
         String[] words = line.split(" ", 6);
         return new NodeStatus(
-                words[0],
+                ReplicaRole.of(words[0]),
                 Long.parseLong(words[1]),
                 words[2],
                 Long.parseLong(words[3]),
@@ -28,6 +29,6 @@ record NodeStatus(String role, long term, String leader, long commit, int voters
     }
 
     boolean leads() {
-        return role.equals("leader");
+        return role == ReplicaRole.LEADER;
     }
 }

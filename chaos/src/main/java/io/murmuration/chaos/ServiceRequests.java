@@ -4,6 +4,7 @@ import io.murmuration.Explanation;
 import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
+import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.machine.StateMachine;
@@ -79,7 +80,8 @@ final class ServiceRequests {
         return onAll(Replica::status)
                 .thenApply(all -> all.stream()
                         .filter(status -> status.problem() != null
-                                || !List.of("leader", "follower").contains(status.role()))
+                                || !List.of(ReplicaRole.LEADER, ReplicaRole.FOLLOWER)
+                                        .contains(status.replicaRole()))
                         .map(status -> status.group() + " is " + status.role() + ". " + status.problem())
                         .findFirst()
                         .orElse(Objects.requireNonNullElse(problem, "ok " + placement.replicaMoves())));

@@ -1,5 +1,6 @@
 package io.murmuration.actor;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.core.model.AdminRequest;
@@ -41,11 +42,14 @@ public interface GatewayMessage {
     /**
      * The replica is not running. Reads on this node wait for it until their deadline; commands continue.
      *
-     * @param role the value for {@link io.murmuration.Status#role}, such as {@code recovering}, {@code founding},
-     *     {@code waiting} or {@code stopped}
+     * @param stop why it has stopped, or null in any role but {@link ReplicaRole#STOPPED}
      * @param why the reason, as a sentence
      */
-    record ReplicaDown(String role, String why) implements GatewayMessage {}
+    record ReplicaDown(ReplicaRole role, @Nullable StopReason stop, String why) implements GatewayMessage {
+        public ReplicaDown(ReplicaRole role, String why) {
+            this(role, null, why);
+        }
+    }
 
     /**
      * The group's id is known although this node is not a member. Commands go to the other nodes.

@@ -2,9 +2,11 @@ package io.murmuration.actor;
 
 import io.murmuration.GroupSettings;
 import io.murmuration.MembersView;
+import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.client.ClientView;
+import io.murmuration.core.election.NoLeaderReason;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.EntryId;
@@ -69,11 +71,11 @@ public record StatusReplies(
     /**
      * A replica that is not running.
      *
-     * @param role the role to report, such as {@code stopped}
+     * @param stop why it has stopped, or null if it has not
      * @param why the reason, as a sentence
      * @param members the known members of the group
      */
-    public record Down(String role, String why, List<String> members) {}
+    public record Down(ReplicaRole role, @Nullable StopReason stop, String why, List<String> members) {}
 
     /** Creates replies without contacts and terms. */
     public StatusReplies(
@@ -106,9 +108,7 @@ public record StatusReplies(
                 List.of());
     }
 
-    public static StatusReplies down(
-            String group, @Nullable UUID id, GroupSettings settings, String role, String why, List<String> members) {
-        Down down = new Down(role, why, members);
+    public static StatusReplies down(String group, @Nullable UUID id, GroupSettings settings, Down down) {
         long timeout = settings.electionTimeout().toNanos();
         return new StatusReplies(
                 group,
@@ -186,13 +186,28 @@ public record StatusReplies(
         return election != null && log != null && machine != null && snapshots != null;
     }
 
+    public ReplicaRole role() {
+        if (down != null) {
+            return down.role();
+        }
+        return election == null
+                ? ReplicaRole.STALLED
+                : switch (election.role()) {
+                    case LEADER -> ReplicaRole.LEADER;
+                    case FOLLOWER -> ReplicaRole.FOLLOWER;
+                    case CANDIDATE -> ReplicaRole.CANDIDATE;
+                    case PRE_CANDIDATE -> ReplicaRole.PRE_CANDIDATE;
+                    case LEARNER -> ReplicaRole.LEARNER;
+                };
+    }
+
     public Status status() {
         if (down != null) {
             return new Status(
                     group,
                     groupId,
                     node,
-                    down.role(),
+                    down.role().toString(),
                     0,
                     null,
                     0,
@@ -215,7 +230,7 @@ public record StatusReplies(
                 group,
                 groupId,
                 node,
-                election == null ? "stalled" : election.role().word(),
+                role().toString(),
                 election == null ? 0 : election.term(),
                 election == null ? null : election.leader(),
                 log == null ? 0 : log.last().index(),
@@ -240,7 +255,8 @@ public record StatusReplies(
     private @Nullable String why() {
         String silent = silent();
         String outside = log == null ? null : log.outside();
-        String why = silent != null ? silent : outside != null || election == null ? outside : whyNoLeader(election);
+        NoLeaderReason noLeader = election == null ? null : whyNoLeader(election);
+        String why = silent != null ? silent : outside != null || noLeader == null ? outside : noLeader.message();
         why = why == null && isWithoutState() ? NO_STATE : why;
         why = why == null ? apart() : why;
         why = why == null && awaitsSnapshot() ? AWAITS_SNAPSHOT : why;
@@ -251,8 +267,8 @@ public record StatusReplies(
      * Returns why there is no leader, or null. Voters with a new disk or another group take precedence: Election sees
      * them as unresponsive and would blame the network.
      */
-    public @Nullable String whyNoLeader(View view) {
-        String why = view.whyNoLeader();
+    public @Nullable NoLeaderReason whyNoLeader(View view) {
+        NoLeaderReason why = view.whyNoLeader();
         List<String> voters = log == null ? List.of() : log.members().votingNodes();
         return why == null
                 ? null
@@ -262,7 +278,7 @@ public record StatusReplies(
                                         .filter(notice -> voters.contains(notice.node()))
                                         .map(Notice::sentence))
                         .findFirst()
-                        .map(sentence -> "No leader is known. " + sentence)
+                        .map(sentence -> new NoLeaderReason("No leader is known. " + sentence, false))
                         .orElse(why);
     }
 

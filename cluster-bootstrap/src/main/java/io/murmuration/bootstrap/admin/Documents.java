@@ -17,6 +17,7 @@ import io.murmuration.sharding.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -103,6 +104,7 @@ final class Documents {
                     .put("kind", event.kind().name().toLowerCase(Locale.ROOT))
                     .put("term", event.term())
                     .put("leader", event.leader())
+                    .put("role", Objects.toString(event.role(), null))
                     .put("text", event.text());
         }
         ObjectNode requests = json.putObject("requests")

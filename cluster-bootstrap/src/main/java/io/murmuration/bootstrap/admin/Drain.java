@@ -3,6 +3,7 @@ package io.murmuration.bootstrap.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Replica;
+import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.sharding.ShardedService;
@@ -107,7 +108,8 @@ final class Drain {
     private record Held(Replica<?> replica, Status status) {
         /** A candidate is about to lead, and a stalled replica may be leading. */
         boolean mayLead() {
-            return Set.of("leader", "candidate", "stalled").contains(status.role());
+            return Set.of(ReplicaRole.LEADER, ReplicaRole.CANDIDATE, ReplicaRole.STALLED)
+                    .contains(status.replicaRole());
         }
 
         boolean isOnlyVoter() {
@@ -144,7 +146,7 @@ final class Drain {
     }
 
     private CompletionStage<Boolean> move(Held held) {
-        if (!held.status().role().equals("leader") || deadline.isOver()) {
+        if (held.status().replicaRole() != ReplicaRole.LEADER || deadline.isOver()) {
             return CompletableFuture.completedStage(false);
         }
         Deadline own = deadline.atMost(node.electionTimeout().multipliedBy(TRANSFER_TIMEOUTS));

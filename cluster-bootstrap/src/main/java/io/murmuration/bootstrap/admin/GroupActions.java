@@ -10,6 +10,7 @@ import io.murmuration.PendingWork;
 import io.murmuration.Replica;
 import io.murmuration.Status;
 import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.StopReason;
 import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.bootstrap.health.HealthRules;
 import java.time.Duration;
@@ -17,13 +18,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Carries out one admin request on one replica. */
 final class GroupActions {
@@ -53,8 +54,6 @@ final class GroupActions {
     private static final Duration LEADERLESS_MIN = Duration.ofSeconds(10);
     /** How long a replica may take to react to a reseed, which has no acknowledgement. */
     private static final Duration RESEED_START = Duration.ofSeconds(2);
-
-    private static final Set<String> VOTING_ROLES = Set.of("leader", "follower", "candidate", "pre-candidate");
 
     private final LocalNode node;
     private final Backups backups;
@@ -149,7 +148,7 @@ final class GroupActions {
 
     /** A replica in any other role never knows a leader, but may still forward requests. */
     private static boolean isLeaderless(Status status) {
-        return status.leader() == null && VOTING_ROLES.contains(status.role());
+        return status.leader() == null && status.replicaRole().votes();
     }
 
     private static ApiException noLeader(Status status) {
@@ -234,9 +233,12 @@ final class GroupActions {
     }
 
     private CompletionStage<ObjectNode> reseed() {
-        return replica.status()
+        return ((GatewayReplica<?>) replica)
+                .fromStatus(Function.identity())
                 .thenCompose(before -> {
-                    requireReseedable(before);
+                    requireReseedable(
+                            before.status(),
+                            before.down() == null ? null : before.down().stop());
                     replica.reseed();
                     return deadline.atMost(RESEED_START)
                             .poll(replica::status, status -> !HealthRules.participates(status));
@@ -250,16 +252,14 @@ final class GroupActions {
                 });
     }
 
-    static void requireReseedable(Status status) {
-        boolean votes = VOTING_ROLES.contains(status.role());
+    static void requireReseedable(Status status, @Nullable StopReason stop) {
+        boolean votes = status.replicaRole().votes();
         if (votes && status.learners().isEmpty() && status.members().equals(List.of(status.node()))) {
             throw ApiException.declined(status.node() + " is the only member of group " + status.group()
                     + ", so there is no other state to fetch. Nothing was changed.");
         }
         // Any other replica that is down would ignore the request, or may have no member to fetch a state from.
-        boolean diverged = status.role().equals("stopped")
-                && String.valueOf(status.problem()).contains("has diverged");
-        if (!votes && !diverged && !status.role().equals("learner")) {
+        if (!status.replicaRole().participates() && stop != StopReason.DIVERGENCE) {
             throw ApiException.declined(
                     "A replica in the role " + status.role() + " cannot be reseeded. " + status.problem());
         }

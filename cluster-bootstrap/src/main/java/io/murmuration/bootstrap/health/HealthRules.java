@@ -2,6 +2,7 @@ package io.murmuration.bootstrap.health;
 
 import io.murmuration.Explanation;
 import io.murmuration.Finding;
+import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.ShardedService;
@@ -21,11 +22,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 public final class HealthRules {
     /** The roles of a replica that works, but may find no quorum. */
-    private static final Set<String> LEADERLESS_ROLES =
-            Set.of("follower", "pre-candidate", "candidate", "learner", "founding", "waiting");
-
-    /** The roles of a replica that keeps its data for the operator. Its node routes requests to other nodes. */
-    private static final Set<String> HALTED_ROLES = Set.of("forked", "duplicate", "superseded");
+    private static final Set<ReplicaRole> LEADERLESS_ROLES = Set.of(
+            ReplicaRole.FOLLOWER,
+            ReplicaRole.PRE_CANDIDATE,
+            ReplicaRole.CANDIDATE,
+            ReplicaRole.LEARNER,
+            ReplicaRole.BOOTSTRAPPING,
+            ReplicaRole.WAITING);
 
     private final Map<String, LocalShards> services;
     private final Map<String, String> serviceByGroup = new HashMap<>();
@@ -79,21 +82,22 @@ public final class HealthRules {
     /** The rule of {@code /ready}. */
     public boolean isHealthy(Status status) {
         return participates(status)
-                || (isMoving(status.group()) && !status.role().equals("stalled"))
+                || (isMoving(status.group()) && status.replicaRole() != ReplicaRole.STALLED)
                 || isPlacementWithoutQuorum(status);
     }
 
     /** Whether the replica has halted, and the placement no longer assigns it to this node. */
     public boolean isLeftOver(Status status) {
-        return isMoving(status.group()) && HALTED_ROLES.contains(status.role());
+        return isMoving(status.group()) && status.replicaRole().isHalted();
     }
 
     /** Whether this is the replica of a placement group, and only lacks a leader. */
     public boolean isPlacementWithoutQuorum(Status status) {
-        boolean lostDisk = status.role().equals("waiting") && status.members().contains(status.node());
+        boolean lostDisk =
+                status.replicaRole() == ReplicaRole.WAITING && status.members().contains(status.node());
         return status.leader() == null
                 && !lostDisk
-                && LEADERLESS_ROLES.contains(status.role())
+                && LEADERLESS_ROLES.contains(status.replicaRole())
                 && serviceOf(status.group())
                         .filter(service -> status.group().equals(service + "-placement"))
                         .isPresent();
@@ -111,7 +115,7 @@ public final class HealthRules {
     }
 
     private boolean isCausedByMove(Finding finding, Status status) {
-        boolean moving = isMoving(status.group()) && !status.role().equals("stalled") && !isLeftOver(status);
+        boolean moving = isMoving(status.group()) && status.replicaRole() != ReplicaRole.STALLED && !isLeftOver(status);
         String about = finding.node();
         return switch (finding.kind()) {
             case MEMBERS_CHANGING, HANDING_OVER -> true;

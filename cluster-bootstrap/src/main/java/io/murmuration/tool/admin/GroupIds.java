@@ -1,6 +1,7 @@
 package io.murmuration.tool.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.ReplicaRole;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,8 +11,6 @@ import java.util.stream.Collectors;
 
 /** Compares group ids across nodes. Two groups of one name that cannot reach each other both look healthy. */
 final class GroupIds {
-    /** A halted replica serves nothing, and one that waits reports the id of whichever group it has found. */
-    private static final Set<String> RUNNING = Set.of("leader", "follower", "candidate", "pre-candidate", "learner");
 
     private GroupIds() {}
 
@@ -19,7 +18,7 @@ final class GroupIds {
     static List<String> conflicts(List<JsonNode> replicas) {
         Map<String, Map<String, Set<String>>> nodes = new TreeMap<>();
         for (JsonNode replica : replicas) {
-            if (RUNNING.contains(replica.path("role").asText())) {
+            if (ReplicaRole.of(replica.path("role").asText()).participates()) {
                 nodes.computeIfAbsent(replica.path("group").asText(), name -> new TreeMap<>())
                         .computeIfAbsent(replica.path("groupId").asText(), id -> new TreeSet<>())
                         .add(replica.path("node").asText());

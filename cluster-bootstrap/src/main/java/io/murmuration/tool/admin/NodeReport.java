@@ -1,6 +1,7 @@
 package io.murmuration.tool.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.ReplicaRole;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ record NodeReport(String node, boolean chainExpired, List<ReplicaReport> replica
             String group,
             String id,
             String node,
-            String role,
+            ReplicaRole role,
             long term,
             @Nullable String leader,
             boolean troubled,
@@ -76,7 +77,7 @@ record NodeReport(String node, boolean chainExpired, List<ReplicaReport> replica
                 status.path("group").asText(),
                 status.path("groupId").asText(),
                 node,
-                status.path("role").asText(),
+                ReplicaRole.of(status.path("role").asText()),
                 status.path("term").asLong(),
                 status.path("leader").textValue(),
                 status.path("why").isTextual(),

@@ -2,6 +2,7 @@ package io.murmuration.tool.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.ReplicaRole;
 import io.murmuration.tool.client.NodeClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,8 +57,7 @@ public final class StatusCommand extends HealthCommand {
     /** A halted replica counts as healthy only if its service has placed the group on other nodes. */
     private static boolean isLeftOver(JsonNode group) {
         return group.path("healthy").asBoolean()
-                && List.of("forked", "duplicate", "superseded")
-                        .contains(group.path("role").asText());
+                && ReplicaRole.of(group.path("role").asText()).isHalted();
     }
 
     private static String health(JsonNode group) {

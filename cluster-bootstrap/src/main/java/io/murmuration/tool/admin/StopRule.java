@@ -1,5 +1,6 @@
 package io.murmuration.tool.admin;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.tool.admin.NodeReport.ReplicaReport;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * now. What the reports do not show counts against the stop. A pure function of one {@link Survey}.
  */
 final class StopRule {
-    /** The roles of a replica that neither votes nor stores entries. */
-    private static final Set<String> IDLE_ROLES =
-            Set.of("recovering", "founding", "waiting", "stopped", "forked", "duplicate", "superseded");
 
     /**
      * One round of requests.
@@ -95,7 +93,7 @@ final class StopRule {
         }
         Map<String, List<ReplicaReport>> groups = reports.values().stream()
                 .flatMap(report -> report.replicas().stream())
-                .filter(replica -> !IDLE_ROLES.contains(replica.role()))
+                .filter(replica -> !isIdle(replica.role()))
                 .collect(Collectors.groupingBy(ReplicaReport::group, TreeMap::new, Collectors.toList()));
         groups.forEach((name, replicas) -> histories(replicas)
                 .map(history -> new GroupState(name, history).blocker())
@@ -140,7 +138,7 @@ final class StopRule {
                     .filter(replica -> replica.leader() != null)
                     .max(Comparator.comparingLong(ReplicaReport::term))
                     .map(newest -> replicas.get(newest.leader()))
-                    .filter(replica -> replica.role().equals("leader"))
+                    .filter(replica -> replica.role() == ReplicaRole.LEADER)
                     .filter(replica -> running.stream()
                             .noneMatch(other -> other.leader() != null && other.term() > replica.term()))
                     .orElse(null);
@@ -269,5 +267,10 @@ final class StopRule {
         private Blocker blocked(Reason reason, String sentence) {
             return new Blocker(group, reason, sentence);
         }
+    }
+
+    /** Whether a replica in this role neither votes nor stores entries. */
+    private static boolean isIdle(ReplicaRole role) {
+        return role.isStarting() || role.isHalted() || role == ReplicaRole.STOPPED;
     }
 }

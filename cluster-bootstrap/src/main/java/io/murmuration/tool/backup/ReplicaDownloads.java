@@ -3,6 +3,7 @@ package io.murmuration.tool.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
+import io.murmuration.ReplicaRole;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -138,7 +139,7 @@ final class ReplicaDownloads {
                 .filter(Target::participates)
                 .sorted(Comparator.<Target>comparingInt(replica -> busy.getOrDefault(replica.node(), 0))
                         .thenComparing(replica ->
-                                !replica.status().path("role").asText().equals("follower")))
+                                ReplicaRole.of(replica.status().path("role").asText()) != ReplicaRole.FOLLOWER))
                 .toList();
     }
 
@@ -160,8 +161,8 @@ final class ReplicaDownloads {
     /** A replica that is removed or cut off meanwhile would wait for the whole timeout. One that encodes may stall. */
     private static void requireLeader(Target replica) {
         ObjectNode status = replica.node().get("groups/" + replica.group(), RemoteCommand.STATUS_TIMEOUT);
-        String role = status.path("role").asText();
-        if (!role.equals("stalled") && (status.path("leader").isNull() || role.equals("learner"))) {
+        ReplicaRole role = ReplicaRole.of(status.path("role").asText());
+        if (role != ReplicaRole.STALLED && (status.path("leader").isNull() || role == ReplicaRole.LEARNER)) {
             throw new CommandException(
                     ExitCodes.PROBLEM,
                     "no_leader",

@@ -1,5 +1,6 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.core.bootstrap.Bootstrap;
 import io.murmuration.core.model.FoundingRpc;
@@ -51,7 +52,8 @@ final class BootstrapReporter {
         }
         obstacle = why;
         elsewhere = core.elsewhere();
-        host.toGateway(new GatewayMessage.ReplicaDown(core.needsOperator() ? "waiting" : "founding", why));
+        host.toGateway(new GatewayMessage.ReplicaDown(
+                core.needsOperator() ? ReplicaRole.WAITING : ReplicaRole.BOOTSTRAPPING, why));
         elsewhere.ifPresent(id -> host.toGateway(new GatewayMessage.GroupIs(id)));
     }
 

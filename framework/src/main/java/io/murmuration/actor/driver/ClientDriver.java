@@ -1,5 +1,6 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.Wire;
@@ -106,7 +107,7 @@ public final class ClientDriver implements Effect.Port {
             return core.known(adopt(m.group()), now);
         } else if (message instanceof GatewayMessage.ReplicaDown m) {
             replicaUp = false;
-            core.recovering(m.role().equals("recovering"));
+            core.recovering(m.role() == ReplicaRole.RECOVERING);
             return core.down(m.why(), now);
         } else if (message instanceof GatewayMessage.Close m) {
             return core.close(m.why(), now);

@@ -1,5 +1,6 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.Wire;
@@ -76,7 +77,7 @@ public final class LookupDriver {
 
     /** Starts a client's search. Called once, before any message. */
     public void start() {
-        host.toGateway(new GatewayMessage.ReplicaDown("client", "This client is looking for the group."));
+        host.toGateway(new GatewayMessage.ReplicaDown(ReplicaRole.CLIENT, "This client is looking for the group."));
         probeAndWait();
     }
 
@@ -137,7 +138,7 @@ public final class LookupDriver {
         String why = directed == null ? lookup.obstacle() : directed.obstacle();
         if (why != null && !why.equals(obstacle)) {
             host.logOnce(why, false);
-            host.toGateway(new GatewayMessage.ReplicaDown("client", why));
+            host.toGateway(new GatewayMessage.ReplicaDown(ReplicaRole.CLIENT, why));
         }
         obstacle = why;
     }

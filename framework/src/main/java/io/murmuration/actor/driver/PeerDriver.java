@@ -1,5 +1,6 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
@@ -132,9 +133,9 @@ final class PeerDriver implements PeerPort {
         if (!sentence.equals(reported)) {
             reported = sentence;
             host.logOnce(sentence, true);
-            String role = core.halt() instanceof Halt.Fork
-                    ? "forked"
-                    : core.halt() instanceof Halt.Superseded ? "superseded" : "duplicate";
+            ReplicaRole role = core.halt() instanceof Halt.Fork
+                    ? ReplicaRole.FORKED
+                    : core.halt() instanceof Halt.Superseded ? ReplicaRole.SUPERSEDED : ReplicaRole.DUPLICATE;
             host.toGateway(new GatewayMessage.ReplicaDown(role, sentence));
         }
     }

@@ -1,10 +1,12 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StopReason;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Diverged;
@@ -174,7 +176,8 @@ public final class ReplicaLifecycle {
     public void start() {
         phase = Phase.RECOVERING;
         current = new Run(host.recover());
-        actors().toGateway(new GatewayMessage.ReplicaDown("recovering", "The journal of this replica is being read."));
+        actors().toGateway(new GatewayMessage.ReplicaDown(
+                ReplicaRole.RECOVERING, "The journal of this replica is being read."));
     }
 
     /** Handles one message, or drops it if it is too late for the run that it concerns. */
@@ -216,7 +219,7 @@ public final class ReplicaLifecycle {
             actors().log().error("[{}] {}", label(), refusal);
             run().staysDown = true;
             closeGateway(refusal);
-            stop(refusal);
+            stop(StopReason.FAILURE, refusal);
         } else {
             mode = mode.loaded();
             Bootstrap core = actors().bootstrap(settings, mode.mayBootstrap(settings, journal), journal.incarnation());
@@ -260,9 +263,9 @@ public final class ReplicaLifecycle {
             reseeds = false;
         } else if (message instanceof GroupMessage.MustHalt news && actors().running()) {
             pendingHalt = news.halt();
-            stop("This replica halts and keeps its data.");
+            stop(StopReason.RESTART, "This replica halts and keeps its data.");
         } else if (message instanceof GroupMessage.Restart restart) {
-            stop(restart.why());
+            stop(StopReason.RESTART, restart.why());
         } else if (message instanceof GroupMessage.Deleted news) {
             driver.announceDeletion(news.index());
             deleted(news.index());
@@ -292,7 +295,7 @@ public final class ReplicaLifecycle {
             reseeds = true;
         } else if (phase == Phase.ACTIVE && !halted) {
             reseeds = true;
-            stop("This replica discards its state and takes another member's.");
+            stop(StopReason.RESTART, "This replica discards its state and takes another member's.");
         } else if (phase == Phase.DOWN && !halted && run().deletedAt == 0) {
             reseeds = true;
             if (!run().staysDown || run().diverged) {
@@ -329,7 +332,7 @@ public final class ReplicaLifecycle {
         run().restartsAtOnce = failure.index() > unfoldable;
         unfoldable = failure.index();
         reseeds = true;
-        stop(reason);
+        stop(StopReason.FAILURE, reason);
     }
 
     /** Stops the replica after a failure, unless it is stopping or has stopped. */
@@ -349,7 +352,7 @@ public final class ReplicaLifecycle {
             if (run().staysDown && !run().diverged && mode.contacts() == null) {
                 closeGateway(reason);
             }
-            stop(reason);
+            stop(run().diverged ? StopReason.DIVERGENCE : StopReason.FAILURE, reason);
         }
     }
 
@@ -419,12 +422,12 @@ public final class ReplicaLifecycle {
     private void finish() {
         shuttingDown = true;
         closeGateway(closeReason());
-        stop("This node is being stopped.");
+        stop(StopReason.SHUTDOWN, "This node is being stopped.");
     }
 
-    private void stop(String reason) {
-        host.replicaStopped(reason);
-        actors().toGateway(new GatewayMessage.ReplicaDown("stopped", reason));
+    private void stop(StopReason reason, String why) {
+        host.replicaStopped(why);
+        actors().toGateway(new GatewayMessage.ReplicaDown(ReplicaRole.STOPPED, reason, why));
         stopActors();
     }
 
@@ -475,7 +478,7 @@ public final class ReplicaLifecycle {
             host.deletionCommitted();
             closeGateway(why);
         }
-        stop(why);
+        stop(StopReason.DELETION, why);
     }
 
     private void erased(@Nullable Throwable failure) {

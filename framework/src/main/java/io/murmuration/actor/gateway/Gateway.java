@@ -3,6 +3,7 @@ package io.murmuration.actor.gateway;
 import io.murmuration.GroupSettings;
 import io.murmuration.MembersView;
 import io.murmuration.NotAppliedException;
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GatewayMessage.Asked;
 import io.murmuration.actor.GroupMessage;
@@ -11,6 +12,7 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusReplies;
+import io.murmuration.actor.StopReason;
 import io.murmuration.actor.WatchMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
@@ -106,7 +108,8 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     private List<String> voters = List.of();
 
     private boolean reportsDelays;
-    private String role = "recovering";
+    private ReplicaRole role = ReplicaRole.RECOVERING;
+    private @Nullable StopReason stop;
     private String why = "The replica is being started.";
     /** Why the replica last stopped. Kept until a command is answered, because it may restart and fail again. */
     private String lastFailure = "";
@@ -381,9 +384,10 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         replicaStopped(down.why());
         verifier.observe(down);
         role = down.role();
+        stop = down.stop();
         why = down.why();
-        lastFailure = role.equals("stopped") ? why : lastFailure;
-        lastStop = role.equals("stopped") ? why : lastStop;
+        lastFailure = role == ReplicaRole.STOPPED ? why : lastFailure;
+        lastStop = role == ReplicaRole.STOPPED ? why : lastStop;
         subscriptions.down();
         return drive(down);
     }
@@ -395,7 +399,8 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     private Behavior<GatewayMessage> onAskStatus(GatewayMessage.AskStatus ask) {
         UUID id = driver.groupId();
         if (replica == null || id == null) {
-            StatusReplies parts = StatusReplies.down(group, id, settings, role, why, membersWhileDown());
+            StatusReplies parts = StatusReplies.down(
+                    group, id, settings, new StatusReplies.Down(role, stop, why, membersWhileDown()));
             ask.parts().complete(parts.with(client.view(System.nanoTime())));
         } else {
             StatusReplies parts = StatusReplies.running(group, id, settings, trouble(), client.view(System.nanoTime()));
@@ -406,7 +411,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
 
     /** A replica that can only join has its own name as a placeholder for the initial members. */
     private List<String> membersWhileDown() {
-        if (role.equals("waiting")) {
+        if (role == ReplicaRole.WAITING) {
             return voters;
         }
         return !settings.mayBootstrap() && settings.initialMembers().equals(List.of(node))

@@ -10,6 +10,7 @@ import io.murmuration.Membership;
 import io.murmuration.NotAppliedException;
 import io.murmuration.PendingWork;
 import io.murmuration.Replica;
+import io.murmuration.ReplicaRole;
 import io.murmuration.StateComparison;
 import io.murmuration.Status;
 import io.murmuration.actor.GatewayMessage;
@@ -343,7 +344,7 @@ public final class GatewayReplica<S> implements Replica<S> {
     }
 
     /** Completes on the callers' executor, so that their callbacks block neither an actor nor the timer. */
-    private <T> CompletionStage<T> fromStatus(Function<StatusReplies, T> convert) {
+    public <T> CompletionStage<T> fromStatus(Function<StatusReplies, T> convert) {
         return statusReplies().thenApplyAsync(convert, CompletionDispatcher.orInline(callerExecutor));
     }
 
@@ -353,11 +354,14 @@ public final class GatewayReplica<S> implements Replica<S> {
         if (why == null) {
             gateway.tell(new GatewayMessage.AskStatus(statusReplies));
         } else {
-            statusReplies.complete(StatusReplies.down(group, null, settings, "stopped", why, List.of()));
+            statusReplies.complete(down(ReplicaRole.STOPPED, why));
         }
-        StatusReplies stalled = StatusReplies.down(
-                group, null, settings, "stalled", "This node's Gateway is not responding.", List.of());
+        StatusReplies stalled = down(ReplicaRole.STALLED, "This node's Gateway is not responding.");
         Future<?> timeout = TIMER.schedule(() -> statusReplies.complete(stalled), 2, TimeUnit.SECONDS);
         return statusReplies.whenComplete((answer, never) -> timeout.cancel(false));
+    }
+
+    private StatusReplies down(ReplicaRole role, String why) {
+        return StatusReplies.down(group, null, settings, new StatusReplies.Down(role, null, why, List.of()));
     }
 }

@@ -3,15 +3,12 @@ package io.murmuration.actor.group;
 import io.murmuration.Finding;
 import io.murmuration.Replica;
 import io.murmuration.actor.driver.Erasure;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Decides whether a running replica may be stopped and erased. */
 public final class RemovalRule {
-    private static final Set<String> HALTED_ROLES = Set.of("forked", "duplicate", "superseded");
-    private static final Set<String> UNJOINED_ROLES = Set.of("recovering", "founding", "waiting");
 
     private RemovalRule() {}
 
@@ -24,14 +21,13 @@ public final class RemovalRule {
     public static CompletionStage<Boolean> force(Replica<?> replica, Supplier<CompletionStage<Boolean>> stored) {
         return replica.status()
                 .thenCompose(status -> replica.explain().thenCompose(explanation -> {
-                    if (HALTED_ROLES.contains(status.role())
+                    if (status.replicaRole().isHalted()
                             || explanation.findings().stream()
                                     .anyMatch(each -> each.kind() == Finding.Kind.NOT_A_MEMBER)) {
                         return CompletableFuture.completedFuture(true);
                     }
-                    CompletionStage<Boolean> member = UNJOINED_ROLES.contains(status.role())
-                            ? stored.get()
-                            : CompletableFuture.completedFuture(true);
+                    CompletionStage<Boolean> member =
+                            status.replicaRole().isStarting() ? stored.get() : CompletableFuture.completedFuture(true);
                     // Not forced, because the replica may be added before it has stopped.
                     return member.thenCompose(found -> found
                             ? CompletableFuture.failedFuture(Erasure.stillMember(replica.group(), status.node()))

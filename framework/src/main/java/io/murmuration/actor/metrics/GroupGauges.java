@@ -1,6 +1,7 @@
 package io.murmuration.actor.metrics;
 
 import io.murmuration.Finding;
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.StatusReplies;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.client.ClientView;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupGauges {
     /** Always exported, so that alerts and graphs see 0 instead of no series. */
-    private static final List<String> USUAL_ROLES = List.of("leader", "follower");
+    private static final List<ReplicaRole> USUAL_ROLES = List.of(ReplicaRole.LEADER, ReplicaRole.FOLLOWER);
 
     /** The order by name is the same on all nodes, so they tend to export the same groups. */
     private static final Comparator<GroupSample> MOST_SERIOUS_FIRST = Comparator.comparing(
@@ -50,7 +51,7 @@ final class GroupGauges {
 
     private static GaugeValues zeros() {
         GaugeValues gauges = new GaugeValues();
-        USUAL_ROLES.forEach(role -> gauges.add(Metric.REPLICAS, 0, "role", role));
+        USUAL_ROLES.forEach(role -> gauges.add(Metric.REPLICAS, 0, "role", role.toString()));
         for (Finding.Kind kind : Finding.Kind.values()) {
             gauges.add(Metric.REPLICAS_WITH_FINDING, 0, "kind", Metric.label(kind));
         }
@@ -74,7 +75,7 @@ final class GroupGauges {
     }
 
     private static void addToNode(GaugeValues gauges, GroupSample sample) {
-        gauges.add(Metric.REPLICAS, 1, "role", sample.role());
+        gauges.add(Metric.REPLICAS, 1, "role", sample.role().toString());
         sample.findings().stream()
                 .distinct()
                 .forEach(kind -> gauges.add(Metric.REPLICAS_WITH_FINDING, 1, "kind", Metric.label(kind)));
@@ -105,7 +106,7 @@ final class GroupGauges {
 
     private static void addOwn(GaugeValues gauges, GroupSample sample) {
         String group = sample.group();
-        gauges.add(Metric.ROLE, 1, "group", group, "role", sample.role());
+        gauges.add(Metric.ROLE, 1, "group", group, "role", sample.role().toString());
         sample.findings().forEach(kind -> gauges.add(Metric.FINDINGS, 1, "group", group, "kind", Metric.label(kind)));
         sample.snapshotAgeMillis().ifPresent(age -> gauges.add(Metric.SNAPSHOT_AGE_SECONDS, age / 1e3, "group", group));
         StatusReplies replies = sample.replies();

@@ -1,6 +1,7 @@
 package io.murmuration.actor.metrics;
 
 import io.murmuration.MembersView;
+import io.murmuration.ReplicaRole;
 import io.murmuration.core.election.Role;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -32,10 +33,16 @@ public final class GroupHistory {
      * @param kind what has changed
      * @param term the latest term that had been reported by then, or 0
      * @param leader the leader that this node knew afterwards, or null
+     * @param role the role that this node took, or null if the change is of another kind
      * @param text the change, as a sentence
      */
     public record Event(
-            long atMillis, Kind kind, long term, @Nullable String leader, String text) {}
+            long atMillis,
+            Kind kind,
+            long term,
+            @Nullable String leader,
+            @Nullable ReplicaRole role,
+            String text) {}
 
     private final Deque<Event> events = new ArrayDeque<>();
     private long term;
@@ -50,13 +57,16 @@ public final class GroupHistory {
             leader = null;
         }
         term = inTerm;
-        add(Kind.ROLE, "Became " + role.word() + " in term " + term + ": " + why + ".");
+        add(Kind.ROLE, ReplicaRole.of(role.word()), "Became " + role.word() + " in term " + term + ": " + why + ".");
     }
 
     synchronized void leaderIs(long inTerm, @Nullable String node) {
         term = inTerm;
         leader = node;
-        add(Kind.LEADER, (node == null ? "No leader is known" : node + " is the leader") + " in term " + term + ".");
+        add(
+                Kind.LEADER,
+                null,
+                (node == null ? "No leader is known" : node + " is the leader") + " in term " + term + ".");
     }
 
     /** Records the configuration, unless it has the same nodes in the same roles as the last one. */
@@ -72,6 +82,7 @@ public final class GroupHistory {
         nodes = named;
         add(
                 Kind.MEMBERS,
+                null,
                 "Voters: " + String.join(", ", now.voters())
                         + (now.outgoing().isEmpty() ? "" : ", replacing " + String.join(", ", now.outgoing()))
                         + (now.learners().isEmpty() ? "" : ". Learners: " + String.join(", ", now.learners()))
@@ -83,6 +94,7 @@ public final class GroupHistory {
         leader = null;
         add(
                 Kind.ROLE,
+                ReplicaRole.STOPPED,
                 "Stopped. " + (why.length() > REASON_CHARS_MAX ? why.substring(0, REASON_CHARS_MAX) + "..." : why));
     }
 
@@ -96,10 +108,10 @@ public final class GroupHistory {
         return nodes;
     }
 
-    private void add(Kind kind, String text) {
+    private void add(Kind kind, @Nullable ReplicaRole role, String text) {
         if (events.size() == EVENTS_MAX) {
             events.removeFirst();
         }
-        events.addLast(new Event(System.currentTimeMillis(), kind, term, leader, text));
+        events.addLast(new Event(System.currentTimeMillis(), kind, term, leader, role, text));
     }
 }

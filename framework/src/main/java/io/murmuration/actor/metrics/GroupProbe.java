@@ -1,6 +1,7 @@
 package io.murmuration.actor.metrics;
 
 import io.murmuration.Finding;
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.StatusReplies;
 import io.murmuration.actor.status.Explainer;
@@ -72,14 +73,14 @@ public final class GroupProbe {
     GroupSample sample() {
         takeReply();
         if (stopped.isDone()) {
-            return withoutReply("stopped", List.of(Finding.Kind.REPLICA_DOWN));
+            return withoutReply(ReplicaRole.STOPPED, List.of(Finding.Kind.REPLICA_DOWN));
         }
         if (pending != null && System.nanoTime() - askedAt > GATEWAY_TIMEOUT_NANOS) {
-            return withoutReply("stalled", List.of(Finding.Kind.STALLED));
+            return withoutReply(ReplicaRole.STALLED, List.of(Finding.Kind.STALLED));
         }
         StatusReplies replies = latest;
         if (replies == null) {
-            return withoutReply("unknown", List.of());
+            return withoutReply(ReplicaRole.UNKNOWN, List.of());
         }
         List<Finding.Kind> findings = Explainer.explain(replies).findings().stream()
                 .map(Finding::kind)
@@ -87,14 +88,14 @@ public final class GroupProbe {
         return new GroupSample(
                 group,
                 client,
-                replies.status().role(),
+                replies.role(),
                 findings,
                 replies,
                 recorder.snapshotAgeMillis(),
                 recorder.backupAgeMillis());
     }
 
-    private GroupSample withoutReply(String role, List<Finding.Kind> findings) {
+    private GroupSample withoutReply(ReplicaRole role, List<Finding.Kind> findings) {
         return new GroupSample(
                 group, client, role, findings, null, recorder.snapshotAgeMillis(), recorder.backupAgeMillis());
     }

@@ -1,6 +1,7 @@
 package io.murmuration.actor.metrics;
 
 import io.murmuration.Finding;
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.StatusReplies;
 import java.util.List;
 import java.util.OptionalLong;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record GroupSample(
         String group,
         boolean client,
-        String role,
+        ReplicaRole role,
         List<Finding.Kind> findings,
         @Nullable StatusReplies replies,
         OptionalLong snapshotAgeMillis,

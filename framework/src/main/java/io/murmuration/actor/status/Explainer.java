@@ -7,11 +7,13 @@ import static io.murmuration.actor.status.FollowerExplainer.seconds;
 import io.murmuration.Explanation;
 import io.murmuration.Finding;
 import io.murmuration.Finding.Kind;
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StatusReplies;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.Health;
 import io.murmuration.core.election.Heard;
+import io.murmuration.core.election.NoLeaderReason;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.FollowerView;
@@ -72,7 +74,7 @@ public final class Explainer {
         if (log != null && log.outside() != null) {
             own(Kind.NOT_A_MEMBER, log.outside());
         } else if (election != null && election.leader() == null) {
-            String why = replies.whyNoLeader(election);
+            NoLeaderReason why = replies.whyNoLeader(election);
             group(Kind.NO_LEADER, why == null ? "No leader is known." : withRemedy(why));
             if (!replies.trouble().isEmpty()) {
                 own(Kind.REPLICA_DOWN, replies.restartNotice());
@@ -102,18 +104,19 @@ public final class Explainer {
     }
 
     /** Silence is no evidence of a lost majority: this node may be the one that is cut off. */
-    private static String withRemedy(String whyNoLeader) {
-        return whyNoLeader.contains("; a majority of ")
-                ? whyNoLeader + " Start or reconnect those nodes. If they are running, run explain on them: they may be"
+    private static String withRemedy(NoLeaderReason why) {
+        return why.majoritySilent()
+                ? why.message()
+                        + " Start or reconnect those nodes. If they are running, run explain on them: they may be"
                         + " serving without this node."
-                : whyNoLeader;
+                : why.message();
     }
 
-    private static Kind kindOf(String role) {
+    private static Kind kindOf(ReplicaRole role) {
         return switch (role) {
-            case "stalled" -> Kind.STALLED;
-            case "forked" -> Kind.FORKED;
-            case "duplicate", "superseded" -> Kind.OTHER_GROUP;
+            case STALLED -> Kind.STALLED;
+            case FORKED -> Kind.FORKED;
+            case DUPLICATE, SUPERSEDED -> Kind.OTHER_GROUP;
             default -> Kind.REPLICA_DOWN;
         };
     }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Heartbeat replies carry each follower's last entry, applied index, health and priority, from which
  * {@link TransferCoordinator} decides whether it should lead instead. Under a {@link Lease}, reads need no round.
  *
- * <p>A group that has been idle for T becomes quiescent once all followers agree. Rounds then start only
- * every {@link #QUIESCENCE_TIMEOUTS} T, and a follower counts as heard until its node is reported silent. That replaces
+ * <p>A group that has been idle for T becomes quiescent once all followers agree. Rounds then start only every
+ * {@link #QUIESCENCE_TIMEOUTS} T, and a follower counts as heard until its node is reported silent. That replaces
  * replies for check-quorum only: reads and leases always require an answered round.
  */
 final class Leadership {

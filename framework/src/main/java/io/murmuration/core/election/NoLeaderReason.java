@@ -7,21 +7,27 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Explains in one sentence why this node knows no leader. */
-final class NoLeaderReason {
-    private NoLeaderReason() {}
+/**
+ * Why this node knows no leader.
+ *
+ * @param majoritySilent whether too few voters answer for an election
+ */
+public record NoLeaderReason(String message, boolean majoritySilent) {
+    private NoLeaderReason(String message) {
+        this(message, false);
+    }
 
-    static String describe(
+    static NoLeaderReason of(
             ElectionState state, LastContacts contacts, @Nullable Campaign campaign, boolean inGrace, long now) {
         Members members = state.members;
         if (!state.informed) {
-            return "This node has just started, and its log has not reported the members yet.";
+            return new NoLeaderReason("This node has just started, and its log has not reported the members yet.");
         }
         if (members.equals(Members.NONE)) {
-            return "This node was invited into the group, and no leader has contacted it yet.";
+            return new NoLeaderReason("This node was invited into the group, and no leader has contacted it yet.");
         }
         if (members.voters().isEmpty()) {
-            return "The group has no voters, so no leader can be elected.";
+            return new NoLeaderReason("The group has no voters, so no leader can be elected.");
         }
         // A live voter answers pre-vote requests, and one is sent at least every 2 T.
         List<Peer> silent = members.everyone()
@@ -29,18 +35,20 @@ final class NoLeaderReason {
                 .filter(peer -> contacts.silence(peer, now) >= 3 * state.timeout)
                 .toList();
         if (!Quorum.reached(members, peer -> !silent.contains(peer))) {
-            return silence(silent, contacts, now) + "; " + needed(members);
+            return new NoLeaderReason(silence(silent, contacts, now) + "; " + needed(members), true);
         }
         if (!state.mayStand) {
-            return "This node does not vote, and no leader has contacted it yet.";
+            return new NoLeaderReason("This node does not vote, and no leader has contacted it yet.");
         }
         if (campaign != null) {
             String stage = campaign.role() == Role.CANDIDATE ? " votes." : " pre-votes.";
-            return "An election is in progress: " + campaign.votes() + " of " + majority(members) + stage;
+            return new NoLeaderReason(
+                    "An election is in progress: " + campaign.votes() + " of " + majority(members) + stage);
         }
-        return inGrace
-                ? "This node was restarted and waits for one election timeout before it votes."
-                : "No leader is known; this node will start an election unless it hears from one soon.";
+        return new NoLeaderReason(
+                inGrace
+                        ? "This node was restarted and waits for one election timeout before it votes."
+                        : "No leader is known; this node will start an election unless it hears from one soon.");
     }
 
     private static String silence(List<Peer> silent, LastContacts contacts, long now) {

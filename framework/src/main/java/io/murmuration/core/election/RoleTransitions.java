@@ -181,9 +181,8 @@ final class RoleTransitions {
 
     View view(long now) {
         String leader = leaderTracker.leader();
-        String why = leader != null
-                ? null
-                : NoLeaderReason.describe(state, contacts, campaign, voteHandler.inGrace(now), now);
+        NoLeaderReason why =
+                leader != null ? null : NoLeaderReason.of(state, contacts, campaign, voteHandler.inGrace(now), now);
         List<Heard> others = leadership == null ? List.of() : leadership.heard(now);
         return new View(role(), state.term(), leader, why, state.stalls.health(now), others);
     }

@@ -17,7 +17,7 @@ public record View(
         Role role,
         long term,
         @Nullable String leader,
-        @Nullable String whyNoLeader,
+        @Nullable NoLeaderReason whyNoLeader,
         Health health,
         List<Heard> others) {
     /** Copies the list. */

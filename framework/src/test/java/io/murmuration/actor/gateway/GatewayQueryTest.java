@@ -6,6 +6,7 @@ import static io.murmuration.actor.gateway.GatewayFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.NotAppliedException;
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.Wire;
@@ -210,13 +211,13 @@ class GatewayQueryTest {
 
     @Test
     void refusesWithTheReasonWhileTheReplicaDoesNotRun() {
-        fixture.gateway.tell(new GatewayMessage.ReplicaDown("waiting", "It waits to be added."));
+        fixture.gateway.tell(new GatewayMessage.ReplicaDown(ReplicaRole.WAITING, "It waits to be added."));
         asked(text("Sum"), 5);
         assertThat(fixture.told("web", QueryRefused.class))
                 .isEqualTo(new QueryRefused(WEB, 5, Refusal.CLOSED, "n1 reports: It waits to be added."));
 
         fixture.up();
-        fixture.gateway.tell(new GatewayMessage.ReplicaDown("stopped", "It failed."));
+        fixture.gateway.tell(new GatewayMessage.ReplicaDown(ReplicaRole.STOPPED, "It failed."));
         asked(text("Sum"), 6);
 
         assertThat(fixture.told("web", QueryRefused.class).why()).isEqualTo("n1 reports: It failed.");

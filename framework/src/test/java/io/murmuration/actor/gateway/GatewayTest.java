@@ -12,6 +12,7 @@ import io.murmuration.GroupChange;
 import io.murmuration.Indexed;
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
+import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.GatewayMessage;
@@ -146,7 +147,7 @@ class GatewayTest {
     @Test
     void ignoresALeaderNotificationAfterTheReplicaHasStopped() {
         fixture.up();
-        fixture.gateway.tell(new GatewayMessage.ReplicaDown("stopped", "It differs from a majority."));
+        fixture.gateway.tell(new GatewayMessage.ReplicaDown(ReplicaRole.STOPPED, "It differs from a majority."));
         fixture.gateway.tell(new GatewayMessage.LeaderIs(2, "n1"));
 
         assertThat(fixture.replica.ask(new Add(5))).isNotCompleted();
@@ -231,7 +232,7 @@ class GatewayTest {
     @Test
     void errorsNameTheReplicasLastFailureUntilACommandSucceeds() {
         GatewayFixture failing = new GatewayFixture(KIT, new GatewayFixture.TextCodec()).inSession();
-        failing.gateway.tell(new GatewayMessage.ReplicaDown("stopped", "The fold of Add burns."));
+        failing.gateway.tell(new GatewayMessage.ReplicaDown(ReplicaRole.STOPPED, "The fold of Add burns."));
         failing.up();
 
         assertThat(failure(failing.replica.ask(new Add(5), Duration.ofMillis(100))))
@@ -327,7 +328,7 @@ class GatewayTest {
         CompletionStage<Boolean> read = fixture.replica.read(runs::add);
         confirm(17);
         MachineMessage.Read former = fixture.machine.expectMessageClass(MachineMessage.Read.class);
-        fixture.gateway.tell(new GatewayMessage.ReplicaDown("recovering", "The fold failed."));
+        fixture.gateway.tell(new GatewayMessage.ReplicaDown(ReplicaRole.RECOVERING, "The fold failed."));
         fixture.up();
 
         MachineMessage.Read next = fixture.machine.expectMessageClass(MachineMessage.Read.class);
@@ -446,7 +447,8 @@ class GatewayTest {
 
     @Test
     void explainsWhyTheReplicaDoesNotRun() {
-        fixture.gateway.tell(new GatewayMessage.ReplicaDown("founding", "Waiting for n2 and n3 to be started."));
+        fixture.gateway.tell(
+                new GatewayMessage.ReplicaDown(ReplicaRole.BOOTSTRAPPING, "Waiting for n2 and n3 to be started."));
 
         Explanation explained = result(fixture.replica.explain());
 
@@ -457,7 +459,8 @@ class GatewayTest {
 
     @Test
     void statusReportsWhyTheReplicaIsDown() {
-        fixture.gateway.tell(new GatewayMessage.ReplicaDown("founding", "Waiting for n2 and n3 to be started."));
+        fixture.gateway.tell(
+                new GatewayMessage.ReplicaDown(ReplicaRole.BOOTSTRAPPING, "Waiting for n2 and n3 to be started."));
 
         Status status = result(fixture.replica.status());
 

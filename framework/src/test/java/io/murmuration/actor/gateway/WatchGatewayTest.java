@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.murmuration.GroupChange;
 import io.murmuration.Indexed;
 import io.murmuration.MembersView;
+import io.murmuration.ReplicaRole;
 import io.murmuration.WatchException;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.MachineMessage;
@@ -177,7 +178,7 @@ class WatchGatewayTest {
         SinkQueueWithCancel<Changed> queue = run(fixture.replica.watch(5));
         Question lost = asked(Question.Changes.class);
 
-        fixture.gateway.tell(new GatewayMessage.ReplicaDown("stopped", "A planted failure."));
+        fixture.gateway.tell(new GatewayMessage.ReplicaDown(ReplicaRole.STOPPED, "A planted failure."));
         fixture.up();
 
         assertThat(asked(Question.Changes.class)).isEqualTo(lost);
@@ -193,7 +194,7 @@ class WatchGatewayTest {
 
     @Test
     void watchStartedWhileTheReplicaIsDownWaitsForIt() {
-        fixture.gateway.tell(new GatewayMessage.ReplicaDown("recovering", "Its journal is being read."));
+        fixture.gateway.tell(new GatewayMessage.ReplicaDown(ReplicaRole.RECOVERING, "Its journal is being read."));
         SinkQueueWithCancel<Indexed<Long>> queue = run(fixture.replica.watchStates());
         CompletionStage<?> first = queue.pull();
         fixture.machine.expectNoMessage(SHORT);
@@ -264,7 +265,7 @@ class WatchGatewayTest {
                 .isEqualTo(new GroupChange(2, null, new MembersView(List.of("n2"), List.of("n2"), List.of("n3"))));
         fixture.gateway.tell(new GatewayMessage.LeaderIs(3, "n2"));
         assertThat(next(queue).leader()).isEqualTo("n2");
-        fixture.gateway.tell(new GatewayMessage.ReplicaDown("stopped", "A planted failure."));
+        fixture.gateway.tell(new GatewayMessage.ReplicaDown(ReplicaRole.STOPPED, "A planted failure."));
         assertThat(next(queue).leader()).as("unknown while the replica is down").isNull();
     }
 

@@ -9,6 +9,7 @@ import io.murmuration.Group;
 import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
+import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
@@ -146,7 +147,7 @@ class LostDiskTest {
     @Test
     void itsCommandsGoToTheOthers() {
         GatewayFixture fixture = new GatewayFixture(KIT, new GatewayFixture.TextCodec());
-        fixture.gateway.tell(new GatewayMessage.ReplicaDown("waiting", "The disk of n1 was lost."));
+        fixture.gateway.tell(new GatewayMessage.ReplicaDown(ReplicaRole.WAITING, "The disk of n1 was lost."));
         fixture.gateway.tell(new GatewayMessage.GroupIs(fixture.groupId));
 
         CompletionStage<Long> sum = fixture.replica.ask(new GatewayFixture.Add(5));

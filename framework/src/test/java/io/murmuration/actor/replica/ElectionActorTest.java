@@ -266,7 +266,11 @@ final class ElectionActorTest {
         TestProbe<StatusPart> asker = kit.createTestProbe();
         election.tell(new ElectionMessage.AskStatus(asker.ref()));
         View view = asker.expectMessageClass(StatusPart.OfElection.class).view();
-        return new Told(view.role(), view.term(), view.leader(), view.whyNoLeader());
+        return new Told(
+                view.role(),
+                view.term(),
+                view.leader(),
+                view.whyNoLeader() == null ? null : view.whyNoLeader().message());
     }
 
     private void fence(ActorRef<ElectionMessage> election, long term, EntryId last) {

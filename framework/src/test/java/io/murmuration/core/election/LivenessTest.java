@@ -2,10 +2,10 @@ package io.murmuration.core.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.election.Liveness.Action;
 import io.murmuration.core.election.Liveness.Close;
 import io.murmuration.core.election.Liveness.Connect;
 import io.murmuration.core.election.Liveness.Gone;
-import io.murmuration.core.election.Liveness.Action;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

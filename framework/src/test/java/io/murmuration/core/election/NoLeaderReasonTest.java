@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 final class NoLeaderReasonTest {
     private static @Nullable String why(Rig rig) {
-        return rig.election.view(rig.now).whyNoLeader();
+        NoLeaderReason why = rig.election.view(rig.now).whyNoLeader();
+        return why == null ? null : why.message();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.murmuration.sharding.node;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
 import io.murmuration.sharding.placement.PlacementMap;
 import io.murmuration.sharding.placement.ReportedConfiguration;
@@ -108,13 +109,13 @@ final class ReplicaTasks {
     private CompletionStage<Void> erase(ShardEntry shard, @Nullable Inspection replica, boolean retry, long now) {
         String group = groups.apply(shard.number());
         ReportedConfiguration excluding = Objects.requireNonNull(shard.configuration());
-        if (replica == null || replica.status().role().equals("recovering")) {
+        if (replica == null || replica.status().replicaRole() == ReplicaRole.RECOVERING) {
             return CompletableFuture.failedFuture(new IllegalStateException("It has not reported what it holds."));
         }
         Status status = replica.status();
         boolean otherGroup = !status.groupId().isEmpty() && !status.groupId().equals(excluding.groupId());
         // One that waits reports the id of whichever group it has found.
-        if ((otherGroup && !status.role().equals("waiting")) || replica.isHalted()) {
+        if ((otherGroup && status.replicaRole() != ReplicaRole.WAITING) || replica.isHalted()) {
             return CompletableFuture.failedFuture(new IllegalStateException("It may hold commands that the current"
                     + " members lack. Once you no longer need it, run \"murmuration erase --group " + group
                     + " --confirm " + group + "\" with this node's URL."));
@@ -134,7 +135,8 @@ final class ReplicaTasks {
     private static boolean missedItsRemoval(Inspection replica, ReportedConfiguration excluding) {
         Status status = replica.status();
         // One that has not joined refuses only because it holds a restored backup.
-        return !Set.of("stalled", "stopped", "founding", "waiting").contains(status.role())
+        return !Set.of(ReplicaRole.STALLED, ReplicaRole.STOPPED, ReplicaRole.BOOTSTRAPPING, ReplicaRole.WAITING)
+                        .contains(status.replicaRole())
                 && !(replica.votes() && status.leader() != null)
                 && status.groupId().equals(excluding.groupId())
                 && (status.last() <= excluding.index() || status.term() < excluding.term());

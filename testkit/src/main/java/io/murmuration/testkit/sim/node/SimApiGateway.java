@@ -4,10 +4,12 @@ import io.murmuration.GroupChange;
 import io.murmuration.Indexed;
 import io.murmuration.MembersView;
 import io.murmuration.NotAppliedException;
+import io.murmuration.ReplicaRole;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StatusReplies;
+import io.murmuration.actor.StopReason;
 import io.murmuration.actor.WatchMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.PendingResult;
@@ -49,7 +51,8 @@ final class SimApiGateway extends SimGateway {
     private final List<Consumer<GroupChange>> watchers = new ArrayList<>();
     private long lastNumber;
     private boolean replicaUp;
-    private String role = "recovering";
+    private ReplicaRole role = ReplicaRole.RECOVERING;
+    private @Nullable StopReason stop;
     private String why = "The replica is being started.";
     private @Nullable String stopped;
     private List<String> voters = List.of();
@@ -123,9 +126,10 @@ final class SimApiGateway extends SimGateway {
         boolean placeholder = placing.kind() == Placing.Kind.JOIN;
         StatusReplies.Down down = parts.isEmpty()
                 ? new StatusReplies.Down(
-                        replicaUp || stopped != null ? "stopped" : role,
+                        replicaUp || stopped != null ? ReplicaRole.STOPPED : role,
+                        stop,
                         why,
-                        role.equals("waiting") || placeholder ? voters : placing.initialMembers())
+                        role == ReplicaRole.WAITING || placeholder ? voters : placing.initialMembers())
                 : null;
         StatusReplies status = new StatusReplies(
                 node.group().name(),
@@ -191,6 +195,7 @@ final class SimApiGateway extends SimGateway {
             replicaUp = false;
             leader = null;
             role = down.role();
+            stop = down.stop();
             why = down.why();
         } else if (message instanceof GatewayMessage.LeaderIs news && replicaUp) {
             term = news.term();

@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -24,7 +23,6 @@ import java.util.stream.Stream;
  * @param witnesses an account of each shard
  */
 record BankHistory(String header, List<String> formerHeaders, List<String> witnesses) {
-    private static final Set<String> HALTED_ROLES = Set.of("forked", "duplicate", "superseded");
 
     /** Opens the accounts, because a shard's reply to that names its group. */
     static BankHistory open(Connection connection, Loader loader, Collection<String> accounts, ProgressFiles files)
@@ -57,8 +55,9 @@ record BankHistory(String header, List<String> formerHeaders, List<String> witne
         while (System.nanoTime() < deadline) {
             for (URI url : connection.urls()) {
                 Optional<NodeView> view = NodeView.of(url, Duration.ofSeconds(1))
-                        .filter(node ->
-                                node.isSharded() || (!node.groupId().isEmpty() && !HALTED_ROLES.contains(node.role())));
+                        .filter(node -> node.isSharded()
+                                || (!node.groupId().isEmpty()
+                                        && !node.replicaRole().isHalted()));
                 if (view.isPresent()) {
                     return view.get();
                 }

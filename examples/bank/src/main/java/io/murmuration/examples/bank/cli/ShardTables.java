@@ -1,5 +1,6 @@
 package io.murmuration.examples.bank.cli;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.examples.bank.client.NodeView;
 import io.murmuration.examples.bank.client.Placements;
 import io.murmuration.sharding.Placement;
@@ -28,8 +29,9 @@ final class ShardTables {
     void printNode(String name, NodeView view) {
         List<NodeView> shards =
                 view.replicas().stream().filter(NodeView::isShard).toList();
-        List<NodeView> led =
-                shards.stream().filter(shard -> shard.role().equals("leader")).toList();
+        List<NodeView> led = shards.stream()
+                .filter(shard -> shard.replicaRole() == ReplicaRole.LEADER)
+                .toList();
         out.printf(
                 NODE,
                 name,

@@ -3,6 +3,7 @@ package io.murmuration.examples.bank.cli;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.ReplicaRole;
 import io.murmuration.examples.bank.client.BankClient;
 import io.murmuration.examples.bank.client.NodeView;
 import io.murmuration.examples.bank.client.Placements;
@@ -146,10 +147,10 @@ final class StatusCommand implements Callable<Integer> {
         List<String> notes = new ArrayList<>();
         List<String> learners = view.names("learners");
         List<String> outgoing = view.names("outgoing");
-        if (view.role().equals("leader") && !learners.isEmpty()) {
+        if (view.replicaRole() == ReplicaRole.LEADER && !learners.isEmpty()) {
             notes.add("learners: " + String.join(", ", learners));
         }
-        if (view.role().equals("leader") && !outgoing.isEmpty()) {
+        if (view.replicaRole() == ReplicaRole.LEADER && !outgoing.isEmpty()) {
             notes.add("until the membership change completes, a quorum also needs a majority of: "
                     + String.join(", ", outgoing));
         }

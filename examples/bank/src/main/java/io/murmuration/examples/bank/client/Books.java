@@ -1,6 +1,7 @@
 package io.murmuration.examples.bank.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.ReplicaRole;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,7 +29,7 @@ public final class Books {
         while (System.nanoTime() < deadline) {
             for (URI url : urls) {
                 Optional<NodeView> view = NodeView.of(url, VIEW_WITHIN);
-                if (view.isPresent() && view.get().role().equals("leader")) {
+                if (view.isPresent() && view.get().replicaRole() == ReplicaRole.LEADER) {
                     return Optional.of(view.get().node());
                 }
             }

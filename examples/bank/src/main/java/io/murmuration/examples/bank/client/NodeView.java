@@ -2,6 +2,7 @@ package io.murmuration.examples.bank.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.ReplicaRole;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -62,6 +63,11 @@ public record NodeView(JsonNode json) {
      */
     public String role() {
         return json.path("role").asText("?");
+    }
+
+    /** {@return {@link #role} as a constant} */
+    public ReplicaRole replicaRole() {
+        return ReplicaRole.of(role());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.murmuration.examples.bank.demo;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.examples.bank.client.Books;
 import io.murmuration.examples.bank.client.NodeView;
 import io.murmuration.examples.bank.fleet.Fleet;
@@ -98,7 +99,7 @@ final class LostDisk {
     private @Nullable NodeView awaitWaiting(String lost) throws InterruptedException {
         long deadline = System.nanoTime() + REPORT_WITHIN.toNanos();
         @Nullable NodeView last = null;
-        while (System.nanoTime() < deadline && (last == null || !last.role().equals("waiting"))) {
+        while (System.nanoTime() < deadline && (last == null || last.replicaRole() != ReplicaRole.WAITING)) {
             last = NodeView.of(fleet.node(lost).url(), VIEW_WITHIN).orElse(last);
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
@@ -111,7 +112,7 @@ final class LostDisk {
             return List.of(lost + " does not respond.");
         }
         List<String> problems = new ArrayList<>();
-        if (!view.role().equals("waiting")) {
+        if (view.replicaRole() != ReplicaRole.WAITING) {
             problems.add(lost + " participates as " + view.role() + ", although it lost its disk.");
         }
         if (view.number("term") != 0) {

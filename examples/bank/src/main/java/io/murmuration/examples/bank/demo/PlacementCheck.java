@@ -1,5 +1,6 @@
 package io.murmuration.examples.bank.demo;
 
+import io.murmuration.ReplicaRole;
 import io.murmuration.examples.bank.client.NodeView;
 import io.murmuration.examples.bank.client.Placements;
 import io.murmuration.examples.bank.ledger.ShardLedger;
@@ -121,7 +122,7 @@ final class PlacementCheck {
     }
 
     private static boolean leads(NodeView replica) {
-        return replica.role().equals("leader");
+        return replica.replicaRole() == ReplicaRole.LEADER;
     }
 
     private static boolean isChanging(NodeView replica) {
