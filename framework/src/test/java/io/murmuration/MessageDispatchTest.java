@@ -40,7 +40,7 @@ final class MessageDispatchTest {
             case "ElectionRpc" -> "core.election.RoleTransitions";
             case "SnapshotRpc" -> "core.snapshot.*";
             case "MachineRpc" -> "(core.apply|actor.driver).*";
-            case "NodeRpc" -> "actor.(driver|transport|group).*";
+            case "NodeRpc" -> "actor.(driver|transport|group|node).*";
             case "FoundingRpc" -> "(core.bootstrap|actor.driver).*";
             case "ClientRpc" -> "(core.client|actor.(driver|gateway)).*";
             default -> throw new AssertionError("Name the receiver of " + type + ".");
