@@ -65,7 +65,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <outputFile>${project.build.directory}/testkit.classpath</outputFile>
+              <outputFile>${project.build.directory}/simulate.classpath</outputFile>
             </configuration>
           </execution>
         </executions>
