@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Measures a replicated counter on local processes, each with its own journal and real fsyncs."
-                + " \"run journal\" measures the journal alone, \"run state\" large states, \"run rules\" single steps,"
+                + " \"run journal\" measures the journal alone, \"run state\" large states, \"run rules\" encodings,"
                 + " \"run outage\" failover and catch-up, \"run features\" timers, keys and dry runs,"
                 + " \"run baseline\" another build, and \"run compare\" other systems.")
 final class CounterBenchmark implements Callable<Integer> {

@@ -45,19 +45,9 @@ final class RulesIT {
         }
         assertThat(scores)
                 .containsOnlyKeys(
-                        "ClientBenchmark.ask",
-                        "ClientBenchmark.read",
                         "CodecBenchmark.decodeCommand",
                         "CodecBenchmark.encodeCommand",
                         "CodecBenchmark.encodeReply",
-                        "FoldBenchmark.foldSlice",
-                        "FollowerBenchmark.appendEntries",
-                        "HeartbeatBenchmark.beat",
-                        "HeartbeatBenchmark.confirmRead",
-                        "JournalAppendBenchmark.append",
-                        "JournalAppendBenchmark.appendTogether",
-                        "LeaderBenchmark.commitProposals",
-                        "SessionsBenchmark.applyCommand",
                         "WireBenchmark.readAppendEntries",
                         "WireBenchmark.readPropose",
                         "WireBenchmark.writeAppendEntries",

@@ -1,7 +1,4 @@
-/**
- * JMH microbenchmarks, run by {@code benchmarks/run rules}. Those that need package-private access are in the packages
- * that they measure.
- */
+/** JMH microbenchmarks of serialization, run by {@code benchmarks/run rules}. */
 @NullMarked
 package io.murmuration.benchmarks.rules;
 
