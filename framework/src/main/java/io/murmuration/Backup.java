@@ -12,7 +12,7 @@ import org.apache.pekko.util.ByteString;
  * A consistent copy of a group's state, from which {@code murmuration restore} creates a new group. It holds the
  * encoded state in memory for as long as it is referenced. Thread-safe.
  *
- * @see Replica#backup
+ * @see ReplicaAdmin#backup
  * @since 0.2.0
  */
 public interface Backup {

@@ -9,6 +9,9 @@ import java.util.concurrent.CompletionStage;
  * Sends commands and queries to a group from any node. Every {@link Replica} is a client; a node without a replica gets
  * one from {@link Murmuration#client(String, Class, Class)}. Thread-safe.
  *
+ * <p>A timeout is always the last parameter, and must be positive. A command, query or read without one uses
+ * {@code murmuration.ask-timeout}. That is too short for many admin requests, so they have no such default.
+ *
  * <p>The returned stages complete on Murmuration's threads, so callbacks attached without an {@code Async} method
  * should be fast. A callback that blocks delays the completion of other stages, but does not stall the group.
  *
@@ -21,6 +24,17 @@ public interface GroupClient {
      * @return the name given to {@link Group#of} or {@link Murmuration#client(String, Class, Class)}
      */
     String group();
+
+    /**
+     * Waits, without a timeout, until requests can be served for the first time: a replica has caught up with a leader,
+     * or a client has found the members. Requests need not wait for it.
+     *
+     * @return a stage that fails with an {@link IllegalStateException} if the group is stopped on this node first
+     * @since 0.3.0
+     */
+    default CompletionStage<Void> ready() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot tell when it is ready.");
+    }
 
     /**
      * Submits a command, with {@code murmuration.ask-timeout} as the timeout. The client finds the leader and retries

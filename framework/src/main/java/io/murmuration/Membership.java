@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Changes a group's membership (§6, thesis 4). A request can be made on any node with a replica, and the leader carries
- * it out. See {@code docs/operations/membership.md} for the procedures. Thread-safe.
+ * Changes a group's membership (§6, thesis 4). A request can be made through any {@link GroupAdmin}, and the leader
+ * carries it out. See {@code docs/operations/membership.md} for the procedures. Thread-safe.
  *
  * <p>Requests are idempotent. Each describes a target, and completes at once if the group already matches it, so it is
  * safe to repeat a request, even on another node. A new member joins as a learner and is promoted to voter when it has

@@ -1,24 +1,18 @@
 package io.murmuration;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.murmuration.actor.group.RemovalRule;
 import io.murmuration.actor.node.NodeRuntime;
 import io.murmuration.codec.GroupCodec;
 import io.murmuration.core.model.Codec;
+import io.murmuration.spi.GroupHost;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Starts and stops groups and clients on this node. This is the library's entry point, with one instance per
@@ -35,17 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Murmuration implements Extension {
     private final NodeRuntime node;
-    private final Map<String, Replica<?>> replicas = new ConcurrentHashMap<>();
-    private final Map<String, TypedClient> clients = new ConcurrentHashMap<>();
-
-    /** The erasures in progress of replicas that were running. They complete normally whatever their result. */
-    private final Map<String, CompletableFuture<Void>> erasures = new ConcurrentHashMap<>();
-
-    /** A client and the types that it was created for. A {@link RemoteClient} has all types of its machine. */
-    private record TypedClient(Class<?> commands, @Nullable Class<?> queries, GroupClient client) {}
+    private final NodeGroupHost host;
 
     private Murmuration(ActorSystem<?> system) {
         this.node = new NodeRuntime(system);
+        this.host = new NodeGroupHost(system, node);
     }
 
     /**
@@ -75,18 +63,6 @@ public final class Murmuration implements Extension {
     }
 
     /**
-     * Returns an encoder for the commands of a group's machine, without starting the group.
-     *
-     * @param group the group
-     * @return the encoder
-     * @throws IllegalArgumentException if the settings are invalid or the types cannot be encoded
-     * @since 0.2.0
-     */
-    public CommandEncoder encoder(Group<?> group) {
-        return node.encoder(group);
-    }
-
-    /**
      * Starts this node's replica of a group. Recovery, bootstrap and election continue in the background, and requests
      * made meanwhile wait until their timeout.
      *
@@ -99,23 +75,7 @@ public final class Murmuration implements Extension {
      *     down
      */
     public <S> Replica<S> start(Group<S> group) {
-        group.requireHandlers();
-        return node.start(group, false, null, replicas);
-    }
-
-    /**
-     * Starts a replica like {@link #start(Group)}. If it halts, diverges or finds its data corrupt, its commands and
-     * queries go to the members that serve, instead of failing.
-     *
-     * @param group the group's definition
-     * @param contacts as for {@link #join(Group, Supplier)}
-     * @param <S> the type of the state
-     * @return the replica
-     * @since 0.3.0
-     */
-    public <S> Replica<S> start(Group<S> group, Supplier<Collection<String>> contacts) {
-        group.requireHandlers();
-        return node.start(group, false, Objects.requireNonNull(contacts, "contacts"), replicas);
+        return host.start(group, false, null);
     }
 
     /**
@@ -133,135 +93,7 @@ public final class Murmuration implements Extension {
      * @since 0.2.0
      */
     public <S> Replica<S> create(Group<S> group) {
-        group.requireHandlers();
-        return node.start(group, true, null, replicas);
-    }
-
-    /**
-     * Creates a group like {@link #create(Group)}, with its own initial members instead of {@code murmuration.members}.
-     * Call it with the same list on each of them, and {@link #join} after a restart.
-     *
-     * @param group the group's definition
-     * @param initialMembers the names of the first voters, including this node
-     * @param <S> the type of the state
-     * @return the replica
-     * @throws IllegalArgumentException if the list has a blank or repeated name or lacks this node, and as described
-     *     for {@link #start}
-     * @throws IllegalStateException as described for {@link #start}
-     * @since 0.2.0
-     */
-    public <S> Replica<S> create(Group<S> group, List<String> initialMembers) {
-        return create(group, initialMembers, List::of);
-    }
-
-    /**
-     * Creates a group like {@link #create(Group, List)}, with contacts for the time when its members have changed.
-     *
-     * @param group the group's definition
-     * @param initialMembers the names of the first voters, including this node
-     * @param contacts as for {@link #join(Group, Supplier)}
-     * @param <S> the type of the state
-     * @return the replica
-     * @since 0.2.0
-     */
-    public <S> Replica<S> create(Group<S> group, List<String> initialMembers, Supplier<Collection<String>> contacts) {
-        List<String> members = List.copyOf(initialMembers);
-        if (members.isEmpty()
-                || members.stream().anyMatch(String::isBlank)
-                || Set.copyOf(members).size() < members.size()) {
-            throw new IllegalArgumentException("The initial members of group " + group.name() + " are " + members
-                    + ". Name at least one node, each once, as in its murmuration.node.");
-        }
-        group.requireHandlers();
-        return node.place(group, members, contacts, replicas);
-    }
-
-    /**
-     * Starts a replica like {@link #start}, but never bootstraps a new group, whatever
-     * {@code murmuration.bootstrap-mode} says. A stored replica resumes. Otherwise the replica waits to be
-     * {@linkplain Replica#members() added}, and meanwhile sends commands and queries to the members.
-     *
-     * @param group the group's definition
-     * @param <S> the type of the state
-     * @return the replica
-     * @throws IllegalArgumentException as described for {@link #start}
-     * @throws IllegalStateException as described for {@link #start}
-     * @since 0.2.0
-     */
-    public <S> Replica<S> join(Group<S> group) {
-        return join(group, List::of);
-    }
-
-    /**
-     * Starts a replica like {@link #join(Group)}, which finds the group faster among many nodes.
-     *
-     * @param group the group's definition
-     * @param contacts supplies the names of a few nodes that are probably members. The replica calls it on
-     *     Murmuration's threads while it knows no leader, so it must not block. Other nodes are asked in turn
-     * @param <S> the type of the state
-     * @return the replica
-     * @since 0.2.0
-     */
-    public <S> Replica<S> join(Group<S> group, Supplier<Collection<String>> contacts) {
-        group.requireHandlers();
-        return node.place(group, null, contacts, replicas);
-    }
-
-    /**
-     * Returns whether this node stores data of a group, without starting it or writing anything. A replica that was
-     * erased, or has never joined its group, does not count. A restored backup and the remains of an interrupted
-     * erasure do.
-     *
-     * @param group the group's name
-     * @return the answer. It fails with an {@link IllegalStateException} if the journal cannot be read
-     * @since 0.2.0
-     */
-    public CompletionStage<Boolean> hasReplica(String group) {
-        Group.requireName(group);
-        return node.hasReplica(group);
-    }
-
-    /**
-     * Stops this node's replica of a group, if it is running, and erases its data. The group continues on its other
-     * members. After a later {@link #start}, the replica waits to be added as a new member; from feature level 2 on, it
-     * never bootstraps. To delete the whole group, call {@link Replica#deleteGroup}.
-     *
-     * @param group the group's name
-     * @return a stage that completes when the data is erased. It fails with an {@link IllegalStateException}, and
-     *     nothing changes, unless the replica has halted, has never joined the group or knows that it was removed
-     * @since 0.2.0
-     */
-    public CompletionStage<Void> removeReplica(String group) {
-        Group.requireName(group);
-        Replica<?> replica = replicas.get(group);
-        if (replica == null) {
-            return node.erase(group, false);
-        }
-        return RemovalRule.force(replica, () -> hasReplica(group))
-                .thenCompose(force -> force ? forceRemoveReplica(group) : stopAndErase(group, false));
-    }
-
-    private CompletionStage<Void> stopAndErase(String group, boolean force) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        erasures.put(group, ended);
-        return stop(group).thenCompose(stopped -> node.erase(group, force)).whenComplete((erased, failure) -> {
-            erasures.remove(group, ended);
-            ended.complete(null);
-        });
-    }
-
-    /**
-     * Erases a replica like {@link #removeReplica}, even if it is still a member. To the group this is a lost disk, so
-     * doing it on a majority of the voters destroys the group permanently. Use it for a group that cannot commit its
-     * own deletion.
-     *
-     * @param group the group's name
-     * @return a stage that completes when the data is erased
-     * @since 0.2.0
-     */
-    public CompletionStage<Void> forceRemoveReplica(String group) {
-        Group.requireName(group);
-        return replicas.containsKey(group) ? stopAndErase(group, true) : node.erase(group, true);
+        return host.start(group, true, null);
     }
 
     /**
@@ -275,7 +107,7 @@ public final class Murmuration implements Extension {
      *     down
      */
     public GroupClient client(String group, Class<?> commands) {
-        return clientOf(group, commands, null);
+        return host.clientOf(group, commands, null);
     }
 
     /**
@@ -296,7 +128,7 @@ public final class Murmuration implements Extension {
      *     down
      */
     public GroupClient client(String group, Class<?> commands, Class<?> queries) {
-        return clientOf(group, commands, queries);
+        return host.clientOf(group, commands, queries);
     }
 
     /**
@@ -316,44 +148,7 @@ public final class Murmuration implements Extension {
      * @since 0.2.0
      */
     public RemoteClient client(Group<?> group, Supplier<Collection<String>> contacts) {
-        CompletableFuture<Void> erasure = erasures.get(group.name());
-        if (erasure != null) {
-            erasure.join();
-        }
-        return remoteClientOf(group, contacts);
-    }
-
-    private synchronized RemoteClient remoteClientOf(Group<?> group, Supplier<Collection<String>> contacts) {
-        TypedClient known = clients.get(group.name());
-        if (known != null && known.client() instanceof RemoteClient client) {
-            return client;
-        }
-        RemoteClient client = node.client(group, contacts);
-        clients.put(group.name(), new TypedClient(Object.class, null, client));
-        return client;
-    }
-
-    private synchronized GroupClient clientOf(String group, Class<?> commands, @Nullable Class<?> queries) {
-        Replica<?> replica = replicas.get(group);
-        if (replica != null) {
-            return replica;
-        }
-        TypedClient known = clients.get(group);
-        if (known == null) {
-            known = new TypedClient(commands, queries, node.client(group, commands, queries));
-            clients.put(group, known);
-        }
-        if (!(known.client() instanceof RemoteClient)
-                && (!known.commands().equals(commands) || !Objects.equals(known.queries(), queries))) {
-            throw new IllegalStateException(
-                    "This node already has a client of group " + group + ", for the commands of "
-                            + known.commands().getName()
-                            + (known.queries() == null
-                                    ? " and no queries"
-                                    : " and the queries of " + known.queries().getName())
-                            + "; create the client once, with all the types that it needs.");
-        }
-        return known.client();
+        return host.client(group, contacts);
     }
 
     /**
@@ -370,17 +165,7 @@ public final class Murmuration implements Extension {
      *     an {@link IllegalStateException} if the group was not started, or if the replica hangs and cannot be stopped
      */
     public CompletionStage<Void> stop(String group) {
-        Replica<?> replica = replicas.get(group);
-        TypedClient client = clients.get(group);
-        return node.stop(group).whenComplete((stopped, failure) -> {
-            // Remove only these instances: a concurrent stop may complete first and restart the group.
-            if (failure == null && replica != null) {
-                replicas.remove(group, replica);
-            }
-            if (failure == null && client != null) {
-                clients.remove(group, client);
-            }
-        });
+        return host.stop(group);
     }
 
     /**
@@ -389,7 +174,7 @@ public final class Murmuration implements Extension {
      * @return the replicas of all groups, in no particular order
      */
     public Collection<Replica<?>> replicas() {
-        return List.copyOf(replicas.values());
+        return host.replicas();
     }
 
     /**
@@ -400,7 +185,7 @@ public final class Murmuration implements Extension {
      * @since 0.2.0
      */
     public Optional<Replica<?>> replica(String group) {
-        return Optional.ofNullable(replicas.get(group));
+        return Optional.ofNullable(host.replica(group));
     }
 
     /**
@@ -409,7 +194,7 @@ public final class Murmuration implements Extension {
      * @return true while it has a replica or a client that has not been stopped
      */
     public boolean hasGroups() {
-        return !replicas.isEmpty() || !clients.isEmpty();
+        return host.hasGroups();
     }
 
     /**
@@ -439,6 +224,95 @@ public final class Murmuration implements Extension {
      */
     public MeterBinder metrics() {
         return node.metrics()::bindTo;
+    }
+
+    /**
+     * {@return the interface for code that places groups on nodes itself, or erases replicas}
+     *
+     * @since 0.3.0
+     */
+    public GroupHost host() {
+        return host;
+    }
+
+    /**
+     * Creates a group with its own initial members.
+     *
+     * @deprecated Use {@link GroupHost#create}.
+     */
+    @Deprecated(since = "0.3.0")
+    public <S> Replica<S> create(Group<S> group, List<String> initialMembers) {
+        return host.create(group, initialMembers, List::of);
+    }
+
+    /**
+     * Creates a group with its own initial members.
+     *
+     * @deprecated Use {@link GroupHost#create}.
+     */
+    @Deprecated(since = "0.3.0")
+    public <S> Replica<S> create(Group<S> group, List<String> initialMembers, Supplier<Collection<String>> contacts) {
+        return host.create(group, initialMembers, contacts);
+    }
+
+    /**
+     * Starts a replica that never bootstraps.
+     *
+     * @deprecated Use {@link GroupHost#join}.
+     */
+    @Deprecated(since = "0.3.0")
+    public <S> Replica<S> join(Group<S> group) {
+        return host.join(group, List::of);
+    }
+
+    /**
+     * Starts a replica that never bootstraps.
+     *
+     * @deprecated Use {@link GroupHost#join}.
+     */
+    @Deprecated(since = "0.3.0")
+    public <S> Replica<S> join(Group<S> group, Supplier<Collection<String>> contacts) {
+        return host.join(group, contacts);
+    }
+
+    /**
+     * Returns whether this node stores data of a group.
+     *
+     * @deprecated Use {@link GroupHost#hasReplica}.
+     */
+    @Deprecated(since = "0.3.0")
+    public CompletionStage<Boolean> hasReplica(String group) {
+        return host.hasReplica(group);
+    }
+
+    /**
+     * Erases a replica that is no member.
+     *
+     * @deprecated Use {@link GroupHost#removeReplica}.
+     */
+    @Deprecated(since = "0.3.0")
+    public CompletionStage<Void> removeReplica(String group) {
+        return host.removeReplica(group, false);
+    }
+
+    /**
+     * Erases a replica even if it is a member.
+     *
+     * @deprecated Use {@link GroupHost#removeReplica}.
+     */
+    @Deprecated(since = "0.3.0")
+    public CompletionStage<Void> forceRemoveReplica(String group) {
+        return host.removeReplica(group, true);
+    }
+
+    /**
+     * Returns an encoder for a group's commands.
+     *
+     * @deprecated Use {@link GroupHost#encoder}.
+     */
+    @Deprecated(since = "0.3.0")
+    public CommandEncoder encoder(Group<?> group) {
+        return host.encoder(group);
     }
 
     private static final class Id extends ExtensionId<Murmuration> {

@@ -12,20 +12,13 @@ import java.util.concurrent.CompletionStage;
  */
 public interface RemoteClient extends GroupClient {
     /**
-     * Returns the API for membership changes, like {@link Replica#members}.
+     * {@return the API for members and leadership}
      *
-     * @return the API, whose requests go to the leader
+     * @since 0.3.0
      */
-    Membership members();
-
-    /**
-     * Transfers leadership like {@link Replica#transferLeadership(String, Duration)}.
-     *
-     * @param node the name of a voter
-     * @param timeout how long to keep trying; must be positive
-     * @return the configuration once that node leads
-     */
-    CompletionStage<MembersView> transferLeadership(String node, Duration timeout);
+    default GroupAdmin admin() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no admin API.");
+    }
 
     /**
      * Returns the members as one of them last reported. An idle client does not refresh them.
@@ -33,4 +26,20 @@ public interface RemoteClient extends GroupClient {
      * @return their names; empty until the client has found the group, before which it sends no request
      */
     List<String> knownMembers();
+
+    /**
+     * Returns the API for membership changes.
+     *
+     * @deprecated Use {@link #admin}.
+     */
+    @Deprecated(since = "0.3.0")
+    Membership members();
+
+    /**
+     * Transfers leadership.
+     *
+     * @deprecated Use {@link #admin}.
+     */
+    @Deprecated(since = "0.3.0")
+    CompletionStage<MembersView> transferLeadership(String node, Duration timeout);
 }

@@ -2,7 +2,6 @@ package io.murmuration;
 
 import io.murmuration.machine.Changed;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -94,8 +93,8 @@ public interface Replica<S> extends GroupClient {
      * command has been applied. A slow consumer skips intermediate states and never causes a failure.
      *
      * <p>The states are local and may be stale. Their indices increase, with one exception: a state that is replaced by
-     * another member's, as after {@link #reseed}, is followed by the replacement even at the same index. Nothing is
-     * emitted while the replica has no state.
+     * another member's, as after {@link ReplicaAdmin#reseed}, is followed by the replacement even at the same index.
+     * Nothing is emitted while the replica has no state.
      *
      * @return a source that fails with {@link WatchException.Closed} when the group is stopped on this node
      */
@@ -109,107 +108,6 @@ public interface Replica<S> extends GroupClient {
      * @return a source that fails with {@link WatchException.Closed} when the group is stopped on this node
      */
     Source<GroupChange, NotUsed> watchGroup();
-
-    /**
-     * Requests a snapshot of this node's state, for example before a planned restart. The state is captured between two
-     * entries, and is encoded and written in the background. To learn when it is durable, call {@link #snapshot}
-     * instead.
-     *
-     * <p>The call has no effect if nothing was applied since the last snapshot, or while the replica is not running.
-     * Snapshots are also taken automatically, every {@code murmuration.snapshot-every-bytes}.
-     */
-    void requestSnapshot();
-
-    /**
-     * Waits for a durable snapshot of everything that this node has applied at the time of the call, and takes one if
-     * there is none. It needs no leader. A follower may not yet have applied a command that another node acknowledged;
-     * to include those, call {@link #read} first.
-     *
-     * @param timeout how long to wait; must be positive
-     * @return the snapshot's index, or 0 if no entry was ever applied. Fails with a {@link DeclinedException} if the
-     *     snapshot cannot be encoded or saved, with {@link NotAppliedException.Closed} if the replica is not running,
-     *     stops, or does not report its applied index in time, with {@link NotAppliedException.Overloaded} if 1,024
-     *     calls are waiting, and with an {@link OutcomeUnknownException} if the snapshot is still in progress at the
-     *     timeout
-     * @since 0.2.0
-     */
-    default CompletionStage<Long> snapshot(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot wait for a snapshot.");
-    }
-
-    /**
-     * Takes a backup on this node, while the group keeps serving. It contains every command that was acknowledged on
-     * any node before this call. The replica takes a snapshot, unless its last one is recent enough, and reads it back
-     * into memory.
-     *
-     * @param timeout how long to wait; must be positive, and long enough to write and read a snapshot
-     * @return the backup. Fails like {@link #read} if the group has no quorum or the replica is not running, and with a
-     *     {@link DeclinedException} if the snapshot fails or is not ready in time
-     * @since 0.2.0
-     */
-    default CompletionStage<Backup> backup(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot take a backup.");
-    }
-
-    /**
-     * Reports that a {@link #backup} has been stored safely, so that this node exports its age as a metric. Taking one
-     * is not enough, because writing it may still fail. The node forgets it when it restarts.
-     *
-     * @param taken the backup's {@link BackupInfo#taken}; ignored if a later one has been reported
-     * @throws IllegalArgumentException if that is more than a minute in the future, or before 1970
-     * @since 0.3.0
-     */
-    default void backupStored(Instant taken) {}
-
-    /**
-     * Replaces this node's state with another member's. The replica keeps its log, its vote and its membership. Use
-     * this for a replica that has stopped because its state diverged from the majority, after fixing the cause.
-     *
-     * <p>Until the new state is installed, this node serves no reads and its own snapshots stay on disk. If the process
-     * exits before then, call this method again.
-     *
-     * <p>Reseed one node at a time, because another member must have the correct state. In a group of one, the replica
-     * would wait forever. A replica that is down because its journal is corrupt or inconsistent stays down.
-     */
-    void reseed();
-
-    /**
-     * Returns the API for adding, removing and replacing members. It works on any replica, whichever node leads.
-     *
-     * @return the group's membership API
-     */
-    Membership members();
-
-    /**
-     * Returns the group's timers and effects, for an operator.
-     *
-     * @return the operations that list, retry and discard them
-     * @since 0.3.0
-     */
-    default PendingWork pendingWork() {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot list its timers and effects.");
-    }
-
-    /**
-     * Transfers leadership to a voter (thesis 3.10). The leader holds back new commands, brings the target's log up to
-     * date, and tells it to start an election at once. This takes about two round trips and loses no commands.
-     *
-     * @param node the name of a voter; if it is already the leader, nothing happens
-     * @param timeout how long to keep trying; must be positive
-     * @return the current configuration, once the node leads. Fails with a {@link DeclinedException} if the node is not
-     *     a voter, is unhealthy or did not take over, with {@link NotAppliedException.NoLeader} if the request was
-     *     never sent, and with an {@link OutcomeUnknownException} if there is no result before the timeout
-     */
-    CompletionStage<MembersView> transferLeadership(String node, Duration timeout);
-
-    /**
-     * Transfers leadership like {@link #transferLeadership(String, Duration)}, with {@code murmuration.ask-timeout} as
-     * the timeout.
-     *
-     * @param node the name of a voter
-     * @return the current configuration, once the node leads
-     */
-    CompletionStage<MembersView> transferLeadership(String node);
 
     /**
      * Returns whether this node currently believes that it leads the group. The call is cheap and never blocks.
@@ -243,30 +141,90 @@ public interface Replica<S> extends GroupClient {
     CompletionStage<Explanation> explain();
 
     /**
-     * Compares the whole state of all voters and learners at one log index: the application's state, the sessions, the
-     * log time and the configuration. Each member hashes its state in the background. Nothing is written to the log.
+     * {@return the API for members, leadership, snapshots, backups and repairs}
      *
-     * @param timeout how long to wait for the members' hashes; must be positive
-     * @return the hashes, and a reason for each member that sent none. Fails with {@link NotAppliedException.Closed} if
-     *     this node does not know the group's members or the group is stopped on it, and with
-     *     {@link NotAppliedException.Overloaded} if too many comparisons are waiting
-     * @since 0.2.0
+     * @since 0.3.0
      */
+    default ReplicaAdmin admin() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no admin API.");
+    }
+
+    /**
+     * Returns the API for membership changes.
+     *
+     * @deprecated Use {@link #admin}.
+     */
+    @Deprecated(since = "0.3.0")
+    Membership members();
+
+    /**
+     * Transfers leadership.
+     *
+     * @deprecated Use {@link #admin}.
+     */
+    @Deprecated(since = "0.3.0")
+    CompletionStage<MembersView> transferLeadership(String node, Duration timeout);
+
+    /**
+     * Transfers leadership, within {@code murmuration.ask-timeout}.
+     *
+     * @deprecated Use {@link #admin}.
+     */
+    @Deprecated(since = "0.3.0")
+    CompletionStage<MembersView> transferLeadership(String node);
+
+    /**
+     * Requests a snapshot.
+     *
+     * @deprecated Use {@link #admin}.
+     */
+    @Deprecated(since = "0.3.0")
+    void requestSnapshot();
+
+    /**
+     * Waits for a durable snapshot.
+     *
+     * @deprecated Use {@link #admin}.
+     */
+    @Deprecated(since = "0.3.0")
+    default CompletionStage<Long> snapshot(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot wait for a snapshot.");
+    }
+
+    /**
+     * Takes a backup.
+     *
+     * @deprecated Use {@link #admin}.
+     */
+    @Deprecated(since = "0.3.0")
+    default CompletionStage<Backup> backup(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot take a backup.");
+    }
+
+    /**
+     * Compares the members' states.
+     *
+     * @deprecated Use {@link #admin}.
+     */
+    @Deprecated(since = "0.3.0")
     default CompletionStage<StateComparison> verify(Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot compare the members' states.");
     }
 
     /**
-     * Deletes the group and its data on all members. The deletion is committed through the log. Each member then stops
-     * its replica, erases it and keeps a tombstone; a member that is down does so when it returns. Afterwards
-     * {@link Murmuration#start} returns a replica that stops at once, and only {@link Murmuration#create} can reuse the
-     * name.
+     * Replaces this node's state with another member's.
      *
-     * @param timeout how long to wait for the commit
-     * @return a stage that completes when this node's data is erased. It fails like a {@linkplain #members() membership
-     *     change}, and with a {@link DeclinedException} until feature level 2 is active
-     * @since 0.2.0
+     * @deprecated Use {@link #admin}.
      */
+    @Deprecated(since = "0.3.0")
+    void reseed();
+
+    /**
+     * Deletes the group.
+     *
+     * @deprecated Use {@link #admin}.
+     */
+    @Deprecated(since = "0.3.0")
     default CompletionStage<Void> deleteGroup(Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot delete its group.");
     }

@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The result of {@link Replica#verify}: a hash of each member's whole state at one log index. Every voter and learner
- * is in exactly one of the two maps, which are sorted by node name.
+ * The result of {@link ReplicaAdmin#verify}: a hash of each member's whole state at one log index. Every voter and
+ * learner is in exactly one of the two maps, which are sorted by node name.
  *
  * @param group the group's name
  * @param index the log index at which the states were hashed

@@ -62,7 +62,8 @@ final class GroupSamplesTest {
 
     // sample set begins
     CompletionStage<String> make(Replica<?> replica, List<String> voters) {
-        return replica.members()
+        return replica.admin()
+                .members()
                 .set(voters, Duration.ofMinutes(5))
                 .handle((members, failure) -> failure == null
                         ? "The voters are " + members.voters() + "."

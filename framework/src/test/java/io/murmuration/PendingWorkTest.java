@@ -109,11 +109,11 @@ class PendingWorkTest {
     }
 
     private static Page<Timer> timers(Replica<String> replica) {
-        return result(replica.pendingWork().timers(null, 10));
+        return result(replica.admin().pendingWork().timers(null, 10));
     }
 
     private static Page<PendingWork.Effect> effects(Replica<String> replica) {
-        return result(replica.pendingWork().effects(null, 10));
+        return result(replica.admin().pendingWork().effects(null, 10));
     }
 
     private static List<String> findings(Replica<String> replica, Finding.Kind kind) {
@@ -147,8 +147,8 @@ class PendingWorkTest {
         List<String> keys = List.of("", " ", "a/b", "k".repeat(300), "k".repeat(100_000), "\ud800", "\udc00", "\0");
         Replica<String> first = start(group);
         keys.forEach(key -> result(first.ask(new Remind(List.of(key), HOUR))));
-        result(first.snapshot(TIMEOUT));
-        PendingWork pending = restart(group, false).pendingWork();
+        result(first.admin().snapshot(TIMEOUT));
+        PendingWork pending = restart(group, false).admin().pendingWork();
 
         List<Timer> listed = new ArrayList<>();
         String position = null;
@@ -175,7 +175,7 @@ class PendingWorkTest {
         result(first.ask("request", new Remind(List.of("old"), Duration.ZERO)));
         await().atMost(TIMEOUT).until(() -> effects(first).total() == 1);
         result(first.ask(new Remind(List.of("old", "new"), HOUR)));
-        result(first.snapshot(TIMEOUT));
+        result(first.admin().snapshot(TIMEOUT));
 
         Replica<String> strict = restart(group, true);
         await().atMost(TIMEOUT)
@@ -187,8 +187,10 @@ class PendingWorkTest {
                 .filteredOn(timer -> timer.error() != null)
                 .extracting(Timer::id)
                 .containsExactly("old");
-        result(strict.pendingWork().discardTimer("old", TIMEOUT));
-        result(strict.pendingWork().discardEffect(effects(strict).items().get(0).id(), TIMEOUT));
+        result(strict.admin().pendingWork().discardTimer("old", TIMEOUT));
+        result(strict.admin()
+                .pendingWork()
+                .discardEffect(effects(strict).items().get(0).id(), TIMEOUT));
         assertThat(findings(strict, Finding.Kind.UNREADABLE_VALUES).get(0)).contains("timers 0, effects 0, replies");
 
         assertThat(findings(restart(group, false), Finding.Kind.UNREADABLE_VALUES))

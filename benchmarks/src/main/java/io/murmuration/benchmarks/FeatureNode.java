@@ -103,7 +103,9 @@ final class FeatureNode {
                 .thenCompose(elected -> group.status())
                 .thenCompose(status -> status.node().equals(status.leader())
                         ? completedFuture(0L)
-                        : group.transferLeadership(status.node()).thenApply(done -> 1L));
+                        : group.admin()
+                                .transferLeadership(status.node(), Duration.ofSeconds(10))
+                                .thenApply(done -> 1L));
     }
 
     /** A group without timers has no gauge. */

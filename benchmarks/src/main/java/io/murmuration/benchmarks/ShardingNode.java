@@ -11,6 +11,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.Placement;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.Sharding;
@@ -72,7 +73,12 @@ final class ShardingNode {
                 })
                 .answering(Sum.class, (counts, asked) -> counts.sum())
                 .covering(Add.class, Sum.class);
-        return ShardedGroup.of(name, machine, Add.class, Add::key, shards, REPLICAS);
+        return ShardedGroup.of(
+                name,
+                machine,
+                Add.class,
+                Add::key,
+                ShardSettings.ofShards(shards).withReplicationFactor(REPLICAS));
     }
 
     private CompletionStage<?> answer(String[] words) {

@@ -169,7 +169,7 @@ final class StateBenchmark implements Callable<Integer> {
         join(replica.ask(new Put(0, 1), TIMEOUT));
         long applied = join(replica.readIndexed(state -> true, TIMEOUT)).index();
         long start = System.nanoTime();
-        replica.requestSnapshot();
+        replica.admin().requestSnapshot();
         while (join(replica.status()).snapshot() < applied) {
             if (System.nanoTime() - start > TIMEOUT.toNanos()) {
                 throw new IllegalStateException(join(replica.explain()).describe());

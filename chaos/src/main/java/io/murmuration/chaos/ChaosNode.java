@@ -131,12 +131,14 @@ final class ChaosNode {
                         .exceptionally(ChaosNode::failed);
             case "status" -> replica.status().thenApply(NodeStatus::line);
             case "explain" -> replica.explain().thenApply(Explanation::describe);
-            case "snapshot" -> replica.snapshot(timeout).thenApply(String::valueOf);
-            case "add" -> replica.members().add(List.of(argument), timeout).thenApply(done -> names(done.voters()));
+            case "snapshot" -> replica.admin().snapshot(timeout).thenApply(String::valueOf);
+            case "add" ->
+                replica.admin().members().add(List.of(argument), timeout).thenApply(done -> names(done.voters()));
             case "remove" ->
-                replica.members().remove(List.of(argument), timeout).thenApply(done -> names(done.voters()));
-            case "replace" -> replica.members().replace(argument, timeout).thenApply(done -> names(done.voters()));
-            case "verify" -> replica.verify(timeout).thenApply(ChaosNode::verdict);
+                replica.admin().members().remove(List.of(argument), timeout).thenApply(done -> names(done.voters()));
+            case "replace" ->
+                replica.admin().members().replace(argument, timeout).thenApply(done -> names(done.voters()));
+            case "verify" -> replica.admin().verify(timeout).thenApply(ChaosNode::verdict);
             default -> throw new IllegalArgumentException("Unknown request: " + verb);
         };
     }

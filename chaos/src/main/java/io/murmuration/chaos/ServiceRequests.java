@@ -8,7 +8,7 @@ import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.StateWrapper;
+import io.murmuration.machine.spi.StateWrapper;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
@@ -48,13 +48,13 @@ final class ServiceRequests {
             case "status" -> onShard("0", replica -> replica.status().thenApply(NodeStatus::line));
             case "id" -> onShard(argument, replica -> replica.status().thenApply(Status::groupId));
             case "verify" ->
-                onShard(argument, replica -> replica.verify(timeout).thenApply(ChaosNode::verdict));
+                onShard(argument, replica -> replica.admin().verify(timeout).thenApply(ChaosNode::verdict));
             case "explain" ->
                 onAll(Replica::explain)
                         .thenApply(
                                 all -> all.stream().map(Explanation::describe).collect(Collectors.joining(" ")));
             case "snapshot" ->
-                onAll(replica -> replica.snapshot(timeout))
+                onAll(replica -> replica.admin().snapshot(timeout))
                         .thenApply(all -> String.valueOf(all.stream().reduce(0L, Math::max)));
             case "backlog" ->
                 onAll(Replica::status)

@@ -1,6 +1,7 @@
 package io.murmuration.chaos;
 
 import io.murmuration.machine.Command;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.shards.Accounts;
 import io.murmuration.testkit.sim.shards.Accounts.BankCommand;
@@ -17,7 +18,8 @@ final class Transfers implements ShardedChaosWorkload<Ledger> {
     // sample service begins
     @Override
     public ShardedGroup<Ledger> service() {
-        return ShardedGroup.of("bank", Accounts.machine(100_000), BankCommand.class, BankCommand::account, 6, 3);
+        return ShardedGroup.of(
+                "bank", Accounts.machine(100_000), BankCommand.class, BankCommand::account, ShardSettings.ofShards(6));
     }
 
     /** Each amount is distinct, so that a counter-example names exactly one call. */

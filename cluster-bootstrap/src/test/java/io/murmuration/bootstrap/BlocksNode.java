@@ -57,10 +57,11 @@ final class BlocksNode {
             case "leader" -> blocks.status().thenApply(status -> String.valueOf(status.leader()));
             case "status" -> blocks.status().thenApply(Object::toString);
             case "verify" ->
-                blocks.verify(TallyNodes.LONG)
+                blocks.admin()
+                        .verify(TallyNodes.LONG)
                         .thenApply(result -> result.hashes().keySet() + " " + result.unanswered());
-            case "snapshot" -> done(blocks::requestSnapshot);
-            case "reseed" -> done(blocks::reseed);
+            case "snapshot" -> done(blocks.admin()::requestSnapshot);
+            case "reseed" -> done(blocks.admin()::reseed);
             case "flood" -> done(() -> flood.begin(Integer.parseInt(words[1]), Integer.parseInt(words[2])));
             case "ebb" -> flood.end();
             case "heap" -> CompletableFuture.supplyAsync(BlocksNode::heap);

@@ -124,7 +124,7 @@ class EvolutionIT {
         for (String leader : List.of("n2", "n1")) {
             await(() -> {
                 if (!leader.equals(result(old.status()).leader())) {
-                    assertThat(old.transferLeadership(leader, LONG)).succeedsWithin(LONG);
+                    assertThat(old.admin().transferLeadership(leader, LONG)).succeedsWithin(LONG);
                 }
             });
             // The command is applied, although the old node cannot read an upgraded leader's reply.
@@ -163,13 +163,13 @@ class EvolutionIT {
 
     private static void snapshot(Replica<?> replica) {
         long applied = result(replica.readIndexed(state -> state, LONG)).index();
-        replica.requestSnapshot();
+        replica.admin().requestSnapshot();
         await(() -> assertThat(result(replica.status()).snapshot()).isGreaterThanOrEqualTo(applied));
     }
 
     /** Also decodes every pending timer and effect. */
     private static void assertConsistent(Replica<?> replica) {
-        StateComparison comparison = result(replica.verify(LONG));
+        StateComparison comparison = result(replica.admin().verify(LONG));
         assertThat(comparison.hashes()).hasSize(2);
         assertThat(comparison.differing()).isEmpty();
     }

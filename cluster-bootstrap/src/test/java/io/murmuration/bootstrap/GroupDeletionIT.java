@@ -58,7 +58,7 @@ class GroupDeletionIT {
 
     private void snapshotAll() {
         for (String node : ALL) {
-            nodes.replica(node).requestSnapshot();
+            nodes.replica(node).admin().requestSnapshot();
             await(() -> assertThat(nodes.status(node).snapshot()).isPositive());
         }
     }
@@ -69,7 +69,7 @@ class GroupDeletionIT {
         snapshotAll();
         nodes.stop("n3");
 
-        result(nodes.replica("n2").deleteGroup(LONG));
+        result(nodes.replica("n2").admin().deleteGroup(LONG));
 
         assertThat(nodes.on("n2").replicas()).isEmpty();
         awaitDeleted("n1");
@@ -86,7 +86,7 @@ class GroupDeletionIT {
         nodes.startAll();
         String id = nodes.status("n1").groupId();
         result(nodes.on("n3").stop(GROUP));
-        result(nodes.replica("n1").deleteGroup(LONG));
+        result(nodes.replica("n1").admin().deleteGroup(LONG));
         await(() -> assertThat(nodes.on("n2").replicas()).isEmpty());
 
         ALL.forEach(nodes::createGroup);
@@ -96,7 +96,7 @@ class GroupDeletionIT {
         nodes.stop("n1");
         nodes.start("n1");
         assertThat(nodes.sum("n1")).isEqualTo(5);
-        result(nodes.replica("n3").deleteGroup(LONG));
+        result(nodes.replica("n3").admin().deleteGroup(LONG));
         await(() -> assertThat(nodes.on("n1").replicas()).isEmpty());
     }
 
@@ -114,7 +114,7 @@ class GroupDeletionIT {
         }
         assertThat(bytes()).isGreaterThan(30_000_000);
 
-        result(large.deleteGroup(LONG));
+        result(large.admin().deleteGroup(LONG));
 
         await(() -> assertThat(bytes()).isLessThan(6_000_000));
     }
@@ -132,7 +132,7 @@ class GroupDeletionIT {
         nodes.start("n1", "--members", "n1", "-Dmurmuration.feature-level-max=0");
         nodes.add("n1", 1);
 
-        result(nodes.on("n1").forceRemoveReplica(GROUP));
+        result(nodes.on("n1").host().removeReplica(GROUP, true));
 
         nodes.startGroup("n1");
         assertThat(nodes.sum("n1"))
@@ -145,7 +145,7 @@ class GroupDeletionIT {
         nodes.start("n1", "--members", "n1", "-Dmurmuration.feature-level-max=1");
         nodes.add("n1", 1);
 
-        assertThat(failure(nodes.replica("n1").deleteGroup(LONG))).isInstanceOf(DeclinedException.class);
+        assertThat(failure(nodes.replica("n1").admin().deleteGroup(LONG))).isInstanceOf(DeclinedException.class);
         assertThat(nodes.sum("n1")).isOne();
     }
 }

@@ -41,9 +41,9 @@ final class IsLeaderTest {
         Replica<Long> two = n2.start(nodes.counter("sums"));
         add(one);
 
-        result(one.transferLeadership("n1", LONG));
+        result(one.admin().transferLeadership("n1", LONG));
         await().atMost(LONG).until(() -> one.isLeader() && !two.isLeader());
-        result(one.transferLeadership("n2", LONG));
+        result(one.admin().transferLeadership("n2", LONG));
         await().atMost(LONG).until(() -> !one.isLeader() && two.isLeader());
 
         result(n2.stop("sums"));

@@ -94,14 +94,14 @@ final class LocalDiscoveryIT {
                         "-Dpekko.remote.artery.canonical.port=0",
                         "-Dpekko.management.http.port=" + port));
                 if (replicas.size() == 3) {
-                    result(replicas.get(0).members().set(List.of("n1", "n2", "n3"), Installation.LONG));
+                    result(replicas.get(0).admin().members().set(List.of("n1", "n2", "n3"), Installation.LONG));
                     result(nodes.remove("n1").stop());
                 }
                 replicas.add(start("n" + (replicas.size() + 1), replicas.size() < 3 ? "n1" : "n1,n2,n3", options));
                 awaitPekkoCluster(nodes.size());
             }
 
-            result(replicas.get(1).members().set(List.of("n2", "n3", "n4"), Installation.LONG));
+            result(replicas.get(1).admin().members().set(List.of("n2", "n3", "n4"), Installation.LONG));
             result(nodes.remove("n2").stop());
 
             assertThat(add(replicas.get(3))).isEqualTo(1);

@@ -57,7 +57,7 @@ final class MetricsClusterIT {
             members.put(n, nodes.start(n, MEMBERS, TIMEOUT));
             replicas.put(n, members.get(n).start(nodes.group("a")));
         }
-        result(replicas.get(1).transferLeadership("n1", LONG));
+        result(replicas.get(1).admin().transferLeadership("n1", LONG));
         add(replicas.get(1));
 
         agreesWithTheStatusOfEachMember();
@@ -66,12 +66,12 @@ final class MetricsClusterIT {
         int leader = showsAFailoverAndTheLagOfTheMissingMember();
         countsNoCommitTwiceWhenAReplicaRestarts();
 
-        result(replicas.get(leader).members().remove("n1"));
+        result(replicas.get(leader).admin().members().remove("n1"));
         Scrape removed = nodes.await(
                 leader, scrape -> assertThat(scrape.select("* follower=n1")).isEmpty());
         assertThat(removed.labels("follower_lag_entries", "follower")).containsExactly("n" + (5 - leader));
 
-        result(replicas.get(leader).deleteGroup(LONG));
+        result(replicas.get(leader).admin().deleteGroup(LONG));
         for (int n = 2; n <= 3; n++) {
             nodes.await(n, scrape -> assertThat(scrape.select("* group=a")).isEmpty());
             assertThat(nodes.scrape(n).sum("replicas")).isZero();
@@ -190,7 +190,7 @@ final class MetricsClusterIT {
         Scrape before = nodes.await(1, "applied_index group=a", commit);
         assertThat(before.whole("entries_committed_total")).isEqualTo(commit);
 
-        replicas.get(1).reseed();
+        replicas.get(1).admin().reseed();
         nodes.await(1, "snapshots_total result=received", 1);
         add(replicas.get(2));
 

@@ -102,7 +102,7 @@ final class MetricsTest {
         assertThat(nodes.scrape(1).select("snapshot_age_seconds")).isEmpty();
         long before = System.currentTimeMillis();
 
-        replica.requestSnapshot();
+        replica.admin().requestSnapshot();
         long index = result(replica.status()).applied();
         Scrape taken = nodes.await(1, "snapshot_index group=a", index);
         long after = System.currentTimeMillis();
@@ -128,7 +128,7 @@ final class MetricsTest {
                 nodes.start(1, "n1", "-Dmurmuration.metrics.groups-max=0").start(nodes.group("a"));
         add(replica);
 
-        replica.backupStored(Instant.now().minusSeconds(3_600));
+        replica.admin().backupStored(Instant.now().minusSeconds(3_600));
 
         Scrape scrape = nodes.await(
                 1,
@@ -143,7 +143,7 @@ final class MetricsTest {
                 nodes.start(1, "n1", "-Dmurmuration.snapshot-bytes-max=1").start(nodes.group("a"));
         add(replica);
 
-        replica.requestSnapshot();
+        replica.admin().requestSnapshot();
         Scrape scrape = nodes.await(1, "findings group=a kind=snapshot_failed", 1);
         assertThat(scrape.value("snapshots_total result=failed")).isEqualTo(1);
         assertThat(scrape.value("snapshots_total result=taken")).isZero();

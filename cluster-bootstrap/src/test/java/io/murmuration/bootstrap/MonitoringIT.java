@@ -14,6 +14,7 @@ import io.murmuration.Replica;
 import io.murmuration.bootstrap.tls.TestAuthority;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.Sharding;
 import io.murmuration.testkit.jvm.FreePorts;
@@ -251,17 +252,21 @@ final class MonitoringIT {
         n2.start(nodes.group("a"));
         Replica<Long> overdue = n2.start(withEveryFeature());
         result(n1.start(withEveryFeature()).ask("key", new MetricsNodes.Add(1), LONG));
-        overdue.backupStored(Instant.now().minus(Duration.ofDays(2)));
+        overdue.admin().backupStored(Instant.now().minus(Duration.ofDays(2)));
         n1.start(nodes.group("incomplete"));
-        ShardedGroup<Long> sharded =
-                ShardedGroup.of("sharded", nodes.group("any").machine(), MetricsNodes.Change.class, any -> "key", 1, 2);
+        ShardedGroup<Long> sharded = ShardedGroup.of(
+                "sharded",
+                nodes.group("any").machine(),
+                MetricsNodes.Change.class,
+                any -> "key",
+                ShardSettings.ofShards(1).withReplicationFactor(2));
         Sharding.get(nodes.system(1)).start(sharded);
         result(Sharding.get(nodes.system(2)).start(sharded).ready());
         Replica<Long> replica = n1.start(nodes.group("a"));
         MetricsNodes.add(replica);
-        result(replica.transferLeadership("n1", LONG));
-        replica.requestSnapshot();
-        replica.backupStored(result(replica.backup(LONG)).info().taken());
+        result(replica.admin().transferLeadership("n1", LONG));
+        replica.admin().requestSnapshot();
+        replica.admin().backupStored(result(replica.admin().backup(LONG)).info().taken());
         return replica;
     }
 

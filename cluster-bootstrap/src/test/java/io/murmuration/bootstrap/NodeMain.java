@@ -57,8 +57,11 @@ final class NodeMain {
             case "count" -> tally.query(new Tally.CountOf(words[1])).handle(NodeMain::outcome);
             case "leader" -> tally.status().thenApply(status -> String.valueOf(status.leader()));
             case "set" ->
-                tally.members().set(List.of(words[1].split(",", -1)), LONG).handle(NodeMain::members);
-            case "replace" -> tally.members().replace(words[1], LONG).handle(NodeMain::members);
+                tally.admin()
+                        .members()
+                        .set(List.of(words[1].split(",", -1)), LONG)
+                        .handle(NodeMain::members);
+            case "replace" -> tally.admin().members().replace(words[1], LONG).handle(NodeMain::members);
             case "status" -> tally.status().thenApply(Object::toString);
             default -> throw new IllegalArgumentException("Unknown request: " + request);
         };

@@ -65,10 +65,10 @@ class OperatorMistakesIT {
         assertThat(nodes.sum("n1")).isEqualTo(11);
         for (String other : List.of("n2", "n3")) {
             nodes.awaitFinding(other, Kind.FORKED, "n1 continues the group");
-            result(nodes.on(other).removeReplica(GROUP));
+            result(nodes.on(other).host().removeReplica(GROUP, false));
             nodes.startGroup(other);
         }
-        result(nodes.replica("n1").members().set(ALL, LONG));
+        result(nodes.replica("n1").admin().members().set(ALL, LONG));
         assertThat(ALL.stream().map(nodes::sum)).containsOnly(11L);
     }
 
@@ -83,7 +83,7 @@ class OperatorMistakesIT {
         String[] grown = {"--members", "n1"};
         ALL.forEach(node -> nodes.start(node, grown));
         nodes.add("n1", 1);
-        result(nodes.replica("n1").members().set(ALL, LONG));
+        result(nodes.replica("n1").admin().members().set(ALL, LONG));
         nodes.awaitHealthy("n2", "n3");
         nodes.stop("n1", "n2", "n3");
         nodes.wipe("n1");
@@ -128,18 +128,18 @@ class OperatorMistakesIT {
     @Test
     void nodeRemovedWhileOfflineReportsItAndCanThenBeErased() {
         nodes.startAll();
-        assertThat(failure(nodes.on("n3").removeReplica(GROUP))).hasMessageContaining("is a member");
+        assertThat(failure(nodes.on("n3").host().removeReplica(GROUP, false))).hasMessageContaining("is a member");
         result(nodes.on("n3").stop(GROUP));
-        assertThat(failure(nodes.on("n3").removeReplica(GROUP))).hasMessageContaining("is a member");
-        result(nodes.replica("n1").members().remove(List.of("n3"), LONG));
+        assertThat(failure(nodes.on("n3").host().removeReplica(GROUP, false))).hasMessageContaining("is a member");
+        result(nodes.replica("n1").admin().members().remove(List.of("n3"), LONG));
         // The next leader has never had n3 as a follower.
         String other = nodes.status("n1").role().equals("leader") ? "n2" : "n1";
-        result(nodes.replica("n1").transferLeadership(other, LONG));
+        result(nodes.replica("n1").admin().transferLeadership(other, LONG));
 
         nodes.startGroup("n3");
 
         nodes.awaitFinding("n3", Kind.NOT_A_MEMBER, "was removed");
-        result(nodes.on("n3").removeReplica(GROUP));
+        result(nodes.on("n3").host().removeReplica(GROUP, false));
         nodes.stop("n1", "n2", "n3");
         nodes.start("n3", "--members", "n3");
         nodes.awaitFinding("n3", Kind.REPLICA_DOWN, "may not bootstrap");
@@ -160,7 +160,7 @@ class OperatorMistakesIT {
         nodes.start("n1");
         nodes.start("n2");
         nodes.start("n3", "-Dmurmuration.election-timeout=2s", "-Dmurmuration.lease-reads=10%");
-        result(nodes.replica("n1").transferLeadership("n1", LONG));
+        result(nodes.replica("n1").admin().transferLeadership("n1", LONG));
 
         nodes.awaitFinding("n1", Kind.SETTINGS_DIFFER, "election-timeout is 2000 ms on n3", "lease-reads is on on n3");
     }

@@ -65,7 +65,7 @@ class RecoverIT {
     void continuesFromTheSurvivorAndStopsAnOldMajorityThatReturns() throws IOException {
         List<Replica<Tokens>> old = ALL.stream().map(this::start).toList();
         issue(old.get(0));
-        result(old.get(2).backup(LONG)); // takes a snapshot
+        result(old.get(2).admin().backup(LONG)); // takes a snapshot
         issue(old.get(1));
         issue(old.get(2));
         Tokens kept = read(old.get(2));
@@ -102,12 +102,12 @@ class RecoverIT {
             await(() -> assertThat(status(replica).role()).isEqualTo("superseded"));
             assertThat(failure(replica.ask(new Tokens.Issue()))).hasMessageContaining("This group was superseded");
         }
-        assertThat(failure(survivor.members().set(Set.of("n1", "n3"), LONG)))
+        assertThat(failure(survivor.admin().members().set(Set.of("n1", "n3"), LONG)))
                 .hasMessageContaining("n1 belongs to another group");
 
-        result(nodes.on("n1").removeReplica(GROUP));
+        result(nodes.on("n1").host().removeReplica(GROUP, false));
         Replica<Tokens> reused = nodes.on("n1").start(Tokens.group());
-        result(survivor.members().set(Set.of("n1", "n3"), LONG));
+        result(survivor.admin().members().set(Set.of("n1", "n3"), LONG));
         assertThat(read(reused))
                 .isEqualTo(read(survivor))
                 .extracting(Tokens::issued)
@@ -123,7 +123,7 @@ class RecoverIT {
     void leavesTheOldReplicaOrTheNewOneWhereverItIsInterrupted() throws IOException {
         Replica<Tokens> original = start("n1", "--members", "n1", "-Dmurmuration.feature-level-max=0");
         issue(original);
-        result(original.backup(LONG));
+        result(original.admin().backup(LONG));
         issue(original);
         Tokens kept = read(original);
         nodes.stop("n1");

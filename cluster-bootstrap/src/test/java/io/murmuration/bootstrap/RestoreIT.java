@@ -118,7 +118,7 @@ class RestoreIT {
         nodes.copy("n2-kept", "n2");
         nodes.wipe("n3");
         List<Replica<Tokens>> restarted = ALL.stream().map(this::start).toList();
-        result(restarted.get(0).members().set(Set.copyOf(ALL), LONG));
+        result(restarted.get(0).admin().members().set(Set.copyOf(ALL), LONG));
         assertThat(read(restarted.get(2))).isEqualTo(continued);
     }
 
@@ -157,8 +157,8 @@ class RestoreIT {
         nodes.stop("n1");
 
         Murmuration node = nodes.boot("n2", "--members", "n2");
-        assertThat(failure(node.removeReplica(GROUP))).hasMessageContaining("holds a restored backup");
-        result(node.forceRemoveReplica(GROUP));
+        assertThat(failure(node.host().removeReplica(GROUP, false))).hasMessageContaining("holds a restored backup");
+        result(node.host().removeReplica(GROUP, true));
 
         assertThat(nodes.directory("n2/snapshots")).isEmptyDirectory();
         assertThat(read(node.start(Tokens.group())).issued()).isZero();
@@ -240,11 +240,13 @@ class RestoreIT {
         for (int round = 0; round < 30; round++) {
             IntStream.range(0, 200).forEach(load -> replicas.get(0).ask(new Tokens.Issue(), LONG));
             long acknowledged = issue(replicas.get(round % 3));
-            assertThat(result(replicas.get((round + 1) % 3).backup(LONG)).info().index())
+            assertThat(result(replicas.get((round + 1) % 3).admin().backup(LONG))
+                            .info()
+                            .index())
                     .isGreaterThanOrEqualTo(acknowledged);
         }
         nodes.stop("n2", "n3");
-        assertThat(failure(replicas.get(0).backup(Duration.ofSeconds(1))))
+        assertThat(failure(replicas.get(0).admin().backup(Duration.ofSeconds(1))))
                 .isInstanceOf(NotAppliedException.NoLeader.class);
     }
 
@@ -252,20 +254,20 @@ class RestoreIT {
     void failsABackupWhoseSnapshotIsTooLargeOrUnreadable() throws IOException {
         Replica<Tokens> limited = start("n1", "--members", "n1", "-Dmurmuration.snapshot-bytes-max=10");
         issue(limited);
-        assertThat(failure(limited.backup(LONG)))
+        assertThat(failure(limited.admin().backup(LONG)))
                 .isInstanceOf(DeclinedException.class)
                 .hasMessageContaining("snapshot-bytes-max");
         nodes.stop("n1");
 
         Replica<Tokens> replica = start("n1", "--members", "n1");
         issue(replica);
-        long index = result(replica.backup(LONG)).info().index();
+        long index = result(replica.admin().backup(LONG)).info().index();
         try (Stream<Path> snapshots = Files.list(nodes.directory("n1/snapshots"))) {
             for (Path snapshot : snapshots.toList()) {
                 Files.write(snapshot, new byte[100]);
             }
         }
-        assertThat(failure(replica.backup(LONG))).hasMessageContaining("cannot be read back");
-        assertThat(result(replica.backup(LONG)).info().index()).isEqualTo(index);
+        assertThat(failure(replica.admin().backup(LONG))).hasMessageContaining("cannot be read back");
+        assertThat(result(replica.admin().backup(LONG)).info().index()).isEqualTo(index);
     }
 }

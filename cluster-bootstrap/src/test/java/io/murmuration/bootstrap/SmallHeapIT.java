@@ -56,7 +56,7 @@ final class SmallHeapIT {
                     library.ask(new Grow(0, 150_000), TallyNodes.LONG).thenApply(String::valueOf);
                 case "clear" -> library.ask(new Grow(0, 0), TallyNodes.LONG).thenApply(String::valueOf);
                 case "snapshot" ->
-                    CompletableFuture.runAsync(library::requestSnapshot).thenApply(none -> "done");
+                    CompletableFuture.runAsync(library.admin()::requestSnapshot).thenApply(none -> "done");
                 case "explain" ->
                     library.explain().thenApply(said -> said.describe().replace('\n', ' '));
                 default -> library.status().thenApply(Object::toString);

@@ -80,20 +80,22 @@ final class SnapshotStageTest {
         for (int round = 0; round < 2; round++) {
             add(replica);
             long applied = result(replica.readLocal(sum -> sum)).index();
-            List<CompletionStage<Long>> many =
-                    Stream.generate(() -> replica.snapshot(LONG)).limit(40).toList();
-            CompletionStage<Backup> backup = replica.backup(LONG);
+            List<CompletionStage<Long>> many = Stream.generate(
+                            () -> replica.admin().snapshot(LONG))
+                    .limit(40)
+                    .toList();
+            CompletionStage<Backup> backup = replica.admin().backup(LONG);
 
             assertThat(applied).isGreaterThan(first);
             assertThat(many).allSatisfy(each -> assertThat(result(each)).isGreaterThanOrEqualTo(applied));
             assertThat(result(backup).info().index()).isGreaterThanOrEqualTo(applied);
             first = applied;
         }
-        long durable = result(replica.snapshot(LONG));
-        assertThatThrownBy(() -> replica.snapshot(Duration.ZERO)).hasMessage("A timeout must be positive.");
+        long durable = result(replica.admin().snapshot(LONG));
+        assertThatThrownBy(() -> replica.admin().snapshot(Duration.ZERO)).hasMessage("A timeout must be positive.");
 
         result(Murmuration.get(node.system()).stop("sums"));
-        assertFails(replica.snapshot(LONG), NotAppliedException.Closed.class, "stopped");
+        assertFails(replica.admin().snapshot(LONG), NotAppliedException.Closed.class, "stopped");
         Replica<Long> restarted = node.start(nodes.counter("sums"));
         assertThat(add(restarted)).isEqualTo(3);
         assertThat(result(restarted.status()).snapshot()).isEqualTo(durable);
@@ -107,18 +109,20 @@ final class SnapshotStageTest {
         // The first state is too large itself, and the second only with the rest of the snapshot.
         for (int size : new int[] {2 << 20, (1 << 20) - 64}) {
             result(replica.ask(new Write("x", size), LONG));
-            assertFails(replica.snapshot(LONG), DeclinedException.class, "murmuration.snapshot-bytes-max");
-            assertFails(replica.backup(LONG), DeclinedException.class, "murmuration.snapshot-bytes-max");
+            assertFails(replica.admin().snapshot(LONG), DeclinedException.class, "murmuration.snapshot-bytes-max");
+            assertFails(replica.admin().backup(LONG), DeclinedException.class, "murmuration.snapshot-bytes-max");
         }
         result(replica.ask(new Write("x", 1), LONG));
-        long durable = result(replica.snapshot(LONG));
+        long durable = result(replica.admin().snapshot(LONG));
 
-        assertThat(result(replica.snapshot(LONG))).as("the same snapshot").isEqualTo(durable);
+        assertThat(result(replica.admin().snapshot(LONG)))
+                .as("the same snapshot")
+                .isEqualTo(durable);
         result(replica.ask(new Write("y", 1), LONG));
         writable = new CompletableFuture<>();
-        CompletionStage<Long> patient = replica.snapshot(LONG);
-        CompletionStage<Backup> backup = replica.backup(LONG);
-        assertFails(replica.snapshot(Duration.ofSeconds(1)), OutcomeUnknownException.class, "within 1000 ms");
+        CompletionStage<Long> patient = replica.admin().snapshot(LONG);
+        CompletionStage<Backup> backup = replica.admin().backup(LONG);
+        assertFails(replica.admin().snapshot(Duration.ofSeconds(1)), OutcomeUnknownException.class, "within 1000 ms");
 
         result(Murmuration.get(node.system()).stop("pages"));
         assertFails(patient, NotAppliedException.Closed.class, "stopped during the snapshot");

@@ -82,7 +82,7 @@ final class StateFidelityIT {
     private static void snapshot(Replica<?> replica) {
         long applied = join(replica.readIndexed(state -> true, LONG)).index();
         await().atMost(LONG).until(() -> {
-            replica.requestSnapshot();
+            replica.admin().requestSnapshot();
             return join(replica.status()).snapshot() >= applied;
         });
     }
@@ -143,7 +143,7 @@ final class StateFidelityIT {
                 List<CompletionStage<byte[]>> open = Stream.generate(() -> replica.ask(new Add(49_999, 50_000)))
                         .limit(20)
                         .toList();
-                replica.requestSnapshot();
+                replica.admin().requestSnapshot();
                 open.forEach(StateFidelityIT::join);
                 added += open.size();
             }
@@ -240,7 +240,7 @@ final class StateFidelityIT {
         assertThatThrownBy(() -> join(held.ask(ordered)))
                 .hasCauseInstanceOf(NotAppliedException.Unsupported.class)
                 .hasMessageContainingAll("feature level 1", "Reorder.waiting[0]");
-        held.requestSnapshot();
+        held.admin().requestSnapshot();
         assertThat(awaitFailedSnapshot(held)).contains("Line.waiting", "feature level 1");
         assertThat(join(held.status()).featureLevel()).isZero();
 

@@ -10,6 +10,7 @@ import io.murmuration.Group;
 import io.murmuration.GroupClient;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.Sharding;
@@ -98,13 +99,17 @@ final class StoppedGroupTest {
     private void churn(MurmurationNode node, String name) {
         Replica<Long> stopped = node.start(nodes.counter(name + "-stopped"));
         Replica<Long> deleted = node.start(nodes.counter(name + "-deleted"));
-        ShardedService service = node.start(
-                ShardedGroup.of(name, nodes.counter(name).machine(), LocalNodes.Change.class, change -> "key", 1, 1));
+        ShardedService service = node.start(ShardedGroup.of(
+                name,
+                nodes.counter(name).machine(),
+                LocalNodes.Change.class,
+                change -> "key",
+                ShardSettings.ofShards(1).withReplicationFactor(1)));
         Stream.of(stopped, deleted, service).forEach(LocalNodes::add);
-        result(deleted.snapshot(LONG));
+        result(deleted.admin().snapshot(LONG));
         scrape();
         result(Murmuration.get(node.system()).stop(stopped.group()));
-        result(deleted.deleteGroup(LONG));
+        result(deleted.admin().deleteGroup(LONG));
         result(Sharding.get(node.system()).stop(name));
     }
 

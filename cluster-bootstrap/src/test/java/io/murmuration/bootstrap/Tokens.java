@@ -56,7 +56,7 @@ record Tokens(long issued, long digest) {
 
     static Path backUp(Replica<?> replica, Installation nodes, String name) throws IOException {
         Path file = nodes.directory(name);
-        Backup backup = result(replica.backup(LONG));
+        Backup backup = result(replica.admin().backup(LONG));
         result(backup.source()
                 .runWith(
                         FileIO.toPath(file),

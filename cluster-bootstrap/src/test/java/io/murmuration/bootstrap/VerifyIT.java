@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code Replica.verify} on three JVMs under load. */
+/** {@code ReplicaAdmin.verify} on three JVMs under load. */
 @Tag("slow")
 final class VerifyIT {
     private static final Duration LONG = TallyNodes.LONG;

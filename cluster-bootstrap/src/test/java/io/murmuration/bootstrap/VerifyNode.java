@@ -94,10 +94,10 @@ final class VerifyNode {
         Replica<?> replica = words.length > 1 && words[1].equals("shelf") ? shelf : stock;
         return switch (words[0]) {
             case "add" -> replica.ask(new Add(), LONG).handle(NodeMain::outcome);
-            case "verify" -> replica.verify(LONG).thenApply(VerifyNode::describe);
+            case "verify" -> replica.admin().verify(LONG).thenApply(VerifyNode::describe);
             case "corrupt" -> done(() -> (replica == shelf ? CORRUPTS_SHELF : CORRUPTS_STOCK).set(true));
-            case "snapshot" -> done(replica::requestSnapshot);
-            case "reseed" -> done(replica::reseed);
+            case "snapshot" -> done(replica.admin()::requestSnapshot);
+            case "reseed" -> done(replica.admin()::reseed);
             default -> replica.status().thenApply(Object::toString);
         };
     }

@@ -225,7 +225,7 @@ final class AdminApiTest {
 
     @Test
     void exportsTheAgeOfABackupOnceItIsStored() throws Exception {
-        result(other.backup(AdminNodes.LONG));
+        result(other.admin().backup(AdminNodes.LONG));
         json("POST", "groups/other/backup/stored", "{\"taken\":\"yesterday\"}", 400);
         json("POST", "groups/other/backup/stored", "{\"taken\":\"9999-01-01T00:00:00Z\"}", 400);
         assertThat(backupAges("other")).isEmpty();

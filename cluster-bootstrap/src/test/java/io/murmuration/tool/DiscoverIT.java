@@ -3,6 +3,7 @@ package io.murmuration.tool;
 import static io.murmuration.tool.AdminNodes.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,8 +46,12 @@ final class DiscoverIT {
 
     @Test
     void backsUpAServiceFromANodeThatHasJustJoined() throws IOException {
-        ShardedGroup<Long> service =
-                ShardedGroup.of("s", counter("any").machine(), AdminNodes.Add.class, add -> "key", 2, 1);
+        ShardedGroup<Long> service = ShardedGroup.of(
+                "s",
+                counter("any").machine(),
+                AdminNodes.Add.class,
+                add -> "key",
+                ShardSettings.ofShards(2).withReplicationFactor(1));
         try (AdminNodes nodes = new AdminNodes(root, "n1")) {
             nodes.start("n1", FAST, nodes.seedOption()).start(service);
             nodes.run("n1", "shards --wait").exits(0);

@@ -95,7 +95,7 @@ class MachineVersionIT {
         state(deploy("n1", 3));
         state(deploy("n2", 2));
         Replica<Invoices> n1 = replicas.get("n1");
-        result(n1.transferLeadership("n1", LONG));
+        result(n1.admin().transferLeadership("n1", LONG));
         await().atMost(LONG)
                 .untilAsserted(() ->
                         assertThat(result(n1.explain()).summary()).contains("The next machine version waits for n3."));
@@ -118,12 +118,12 @@ class MachineVersionIT {
         version(replicas.get("n1"));
         long applied = result(replicas.get("n1").status()).applied();
         await().atMost(LONG).until(() -> result(replicas.get("n2").status()).applied() == applied);
-        old.reseed();
+        old.admin().reseed();
         awaitWhy(old, "is at machine version 2 at index " + applied + ",");
 
         Replica<Invoices> current = deploy("n3", 2);
         assertThat(state(current)).isEqualTo(upgraded());
-        current.requestSnapshot();
+        current.admin().requestSnapshot();
         await().atMost(LONG).until(() -> result(current.status()).snapshot() >= applied);
         awaitWhy(restart("n3", AdminNodes.counter(GROUP)), "is at machine version 2", "has version 0");
         assertThat(state(deploy("n3", 2))).isEqualTo(upgraded());
@@ -131,13 +131,13 @@ class MachineVersionIT {
 
     private void addAnOldNode() {
         deploy("n4", 1);
-        assertThat(replicas.get("n1").members().add("n4"))
+        assertThat(replicas.get("n1").admin().members().add("n4"))
                 .failsWithin(LONG)
                 .withThrowableThat()
                 .withMessageContaining("n4 has a state machine of version 1");
 
         deploy("n4", 2);
-        result(replicas.get("n1").members().add("n4"));
+        result(replicas.get("n1").admin().members().add("n4"));
         assertThat(state(replicas.get("n4"))).isEqualTo(upgraded());
     }
 

@@ -71,7 +71,7 @@ final class ManagedStateIT {
         Replica<Long> leader = n1.start(orders.group());
         Replica<Long> follower = n2.start(orders.group());
         nodes.start("n3", TIMEOUT, "-Dmurmuration.feature-level-max=2").start(third.group());
-        result(leader.transferLeadership("n1", LONG));
+        result(leader.admin().transferLeadership("n1", LONG));
         result(leader.ask(new Orders.Remind("soon", 1), LONG));
         result(leader.ask(new Orders.Remind("far", DAY), LONG));
 
@@ -156,7 +156,7 @@ final class ManagedStateIT {
         assertThat(result(follower.read(Long::longValue))).isEqualTo(1);
         assertThat(metric("n2", "timers_fired_total")).isZero();
 
-        result(leader.transferLeadership("n2", LONG));
+        result(leader.admin().transferLeadership("n2", LONG));
         nodes.run("n1", "reseed").exits(0);
 
         assertThat(metric("n1", "timers_fired_total")).isEqualTo(1);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.tool.backup.BackupManifest;
 import java.io.IOException;
@@ -41,7 +42,12 @@ final class OfflineBackupTest {
             MurmurationNode node = nodes.start("n1", FAST);
             result(node.start(counter("sums")).ask(new AdminNodes.Add(7), LONG));
             nodes.run("n1", "backup --group sums --out", file).exits(0);
-            node.start(ShardedGroup.of("s", counter("any").machine(), AdminNodes.Add.class, add -> "key", 3, 1));
+            node.start(ShardedGroup.of(
+                    "s",
+                    counter("any").machine(),
+                    AdminNodes.Add.class,
+                    add -> "key",
+                    ShardSettings.ofShards(3).withReplicationFactor(1)));
             nodes.run("n1", "shards --wait").exits(0);
             nodes.run("n1", "backup --service s --out", directory).exits(0);
         }

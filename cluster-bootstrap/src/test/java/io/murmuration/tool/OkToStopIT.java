@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.Murmuration;
 import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import java.io.IOException;
@@ -24,8 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class OkToStopIT {
     private static final String ALL = "n1,n2,n3,n4";
-    private static final ShardedGroup<Long> SUMS =
-            ShardedGroup.of("sums", counter("any").machine(), AdminNodes.Add.class, add -> "key" + add.amount(), 8, 3);
+    private static final ShardedGroup<Long> SUMS = ShardedGroup.of(
+            "sums",
+            counter("any").machine(),
+            AdminNodes.Add.class,
+            add -> "key" + add.amount(),
+            ShardSettings.ofShards(8));
 
     @TempDir
     private Path root;

@@ -12,6 +12,7 @@ import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import java.io.IOException;
@@ -89,7 +90,12 @@ final class PendingWorkIT {
             REPLICAS.put(name, n1.start(group));
             n2.start(group);
         }
-        ShardedGroup<Long> sharded = ShardedGroup.of("s", machine(), Change.class, change -> "key", 1, 2)
+        ShardedGroup<Long> sharded = ShardedGroup.of(
+                        "s",
+                        machine(),
+                        Change.class,
+                        change -> "key",
+                        ShardSettings.ofShards(1).withReplicationFactor(2))
                 .handling(Mail.class, (mail, delivery) -> send(mail));
         n2.start(sharded);
         service = n1.start(sharded);
@@ -129,7 +135,7 @@ final class PendingWorkIT {
     private static Replica<Long> ledByN1(String name) {
         Replica<Long> replica = Objects.requireNonNull(REPLICAS.get(name));
         eventually(() -> assertThat(result(replica.status()).featureLevel()).isGreaterThanOrEqualTo(5));
-        result(replica.transferLeadership("n1", LONG));
+        result(replica.admin().transferLeadership("n1", LONG));
         return replica;
     }
 

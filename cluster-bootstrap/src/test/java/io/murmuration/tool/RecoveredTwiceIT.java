@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Replica;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import java.io.IOException;
@@ -109,7 +110,12 @@ final class RecoveredTwiceIT {
 
     private ShardedService startService(String name) {
         return nodes.start(name, nodes.seedOption(), "-Dmurmuration.sharding.refresh-interval=200ms")
-                .start(ShardedGroup.of("sums", counter("any").machine(), AdminNodes.Add.class, add -> "key", 1, 3));
+                .start(ShardedGroup.of(
+                        "sums",
+                        counter("any").machine(),
+                        AdminNodes.Add.class,
+                        add -> "key",
+                        ShardSettings.ofShards(1)));
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.Placement;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.testkit.jvm.FreePorts;
@@ -92,7 +93,12 @@ class ShardedBackupIT {
                                 purse.marks() + (receive.tokens() == 0 ? 1 : 0))))
                 .answering(Count.class, (purse, count) -> purse)
                 .covering(Change.class, Count.class);
-        return ShardedGroup.of("tokens", machine, Change.class, Change::key, SHARDS, 2);
+        return ShardedGroup.of(
+                "tokens",
+                machine,
+                Change.class,
+                Change::key,
+                ShardSettings.ofShards(SHARDS).withReplicationFactor(2));
     }
 
     @AfterEach

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.shard.ShardState;
@@ -25,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Tag("parallel")
 final class ShardedRecoveryIT {
-    private static final ShardedGroup<Long> SUMS =
-            ShardedGroup.of("sums", counter("any").machine(), AdminNodes.Add.class, add -> "key", 1, 3);
+    private static final ShardedGroup<Long> SUMS = ShardedGroup.of(
+            "sums", counter("any").machine(), AdminNodes.Add.class, add -> "key", ShardSettings.ofShards(1));
     private static final String SHARD = SUMS.groupName(0);
     private static final String MAP = SUMS.placementGroup();
 

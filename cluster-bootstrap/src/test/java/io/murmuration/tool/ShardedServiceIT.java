@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.Sharding;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class ShardedServiceIT {
             isNotReadyWithAnotherDefinition(n4);
             takesItsShare(n4);
             movesOnlyLeaderships();
-            result(plain.transferLeadership("n1", LONG));
+            result(plain.admin().transferLeadership("n1", LONG));
             emptiesANode();
             drainsANodeThatIsDown();
             showsTheServiceOnANodeWithoutReplicas();
@@ -76,7 +77,11 @@ final class ShardedServiceIT {
 
     private static ShardedGroup<Long> sums(int shards) {
         return ShardedGroup.of(
-                "sums", counter("any").machine(), AdminNodes.Add.class, add -> "key" + add.amount(), shards, 3);
+                "sums",
+                counter("any").machine(),
+                AdminNodes.Add.class,
+                add -> "key" + add.amount(),
+                ShardSettings.ofShards(shards));
     }
 
     private MurmurationNode start(String name, String zone) {

@@ -85,7 +85,7 @@ class UnfoldableEntryIT {
             add("n1", 100);
 
             for (long sum = 109; sum <= 118; sum += 9) {
-                result(replicas.get("n1").transferLeadership("n1", LONG));
+                result(replicas.get("n1").admin().transferLeadership("n1", LONG));
                 assertThat(add("n1", -1)).isEqualTo(sum - 10);
                 assertThat(add("n2", 10)).isEqualTo(sum);
                 awaitEverywhere(sum);

@@ -193,6 +193,9 @@ public interface GatewayMessage {
      */
     record Verify(long askedAt, long deadline, PendingResult outcome) implements Asked {}
 
+    /** Makes a client look for its group until the deadline. The outcome is whether it has found it by now. */
+    record FindGroup(long askedAt, long deadline, PendingResult outcome) implements Asked {}
+
     /** Take a snapshot of this node's state. */
     record RequestSnapshot() implements GatewayMessage {}
 

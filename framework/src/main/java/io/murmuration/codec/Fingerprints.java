@@ -9,7 +9,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.ValueHasher;
 import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.machine.Relayed;
+import io.murmuration.machine.spi.Relayed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -8,9 +8,9 @@ import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
-import io.murmuration.machine.Relayed;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.StateWrapper;
+import io.murmuration.machine.spi.Relayed;
+import io.murmuration.machine.spi.StateWrapper;
 import java.lang.reflect.Modifier;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ final class GroupTypes {
     static GroupTypes of(StateMachine<?> machine, TypeFactory factory, SerializerBindings bindings) {
         GroupTypes types = asked(machine.commands(), machine.queries(), factory, bindings);
         machine.options().effects().forEach(types::addEffect);
-        machine.relayed().forEach(types::requireRelayable);
+        machine.spi().relayed().forEach(types::requireRelayable);
         types.addInitial(machine.initial());
         types.refuseAmbiguous();
         return types;

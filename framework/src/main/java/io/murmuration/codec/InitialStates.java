@@ -4,7 +4,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Verification;
-import io.murmuration.machine.StateWrapper;
+import io.murmuration.machine.spi.StateWrapper;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;

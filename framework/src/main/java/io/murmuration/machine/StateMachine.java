@@ -1,5 +1,7 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.spi.MachineSpi;
+import io.murmuration.machine.spi.Relayed;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +44,8 @@ public final class StateMachine<S> {
     /** What a derived machine is without the observers of its origin; otherwise null. */
     private final @Nullable StateMachine<S> silent;
 
+    private final MachineSpi<S> spi = new Spi();
+
     private StateMachine(Builder<S> built, MachineOptions options) {
         this.initial = built.initial;
         this.options = options;
@@ -65,7 +69,7 @@ public final class StateMachine<S> {
         this.folds = other.folds;
         this.answers = other.answers;
         this.relayed = other.relayed;
-        this.origin = other.origin();
+        this.origin = other.spi.origin();
         this.silent = silent;
     }
 
@@ -115,27 +119,6 @@ public final class StateMachine<S> {
      */
     public MachineOptions options() {
         return options;
-    }
-
-    /**
-     * Returns the command types that were declared with {@link Builder#relaying}.
-     *
-     * @return the classes, in declaration order
-     * @since 0.2.0
-     */
-    public List<Class<?>> relayed() {
-        return relayed;
-    }
-
-    /**
-     * Returns whether a command declares {@code Void} as its reply type.
-     *
-     * @param command a command that has a fold
-     * @return true if null is its normal reply
-     * @since 0.2.0
-     */
-    public boolean repliesVoid(Command<?> command) {
-        return withoutReply.contains(typeOf(command));
     }
 
     /**
@@ -232,55 +215,115 @@ public final class StateMachine<S> {
     }
 
     /**
-     * Returns a copy of this state machine that reports to no observer. The leader uses it for dry runs.
+     * {@return the operations for libraries that run this machine, or build on it}
      *
-     * @return a state machine with the same folds and query functions
-     * @since 0.2.0
+     * @since 0.3.0
      */
-    public StateMachine<S> unobserved() {
-        return new StateMachine<>(silent == null ? this : silent, initial, List.of(), null);
+    public MachineSpi<S> spi() {
+        return spi;
     }
 
     /**
-     * Returns a copy of this state machine with another initial state. It shares everything else, so it is cheap.
+     * Builds a state machine around this one.
      *
-     * @param state the state before the first command, of the same types as the present one
-     * @return a state machine with the same folds, query functions, options and observers
-     * @since 0.2.0
+     * @deprecated Use {@link #spi}.
      */
-    public StateMachine<S> startingAt(S state) {
-        return new StateMachine<>(
-                this, Objects.requireNonNull(state, "The initial state must not be null."), observers, silent);
-    }
-
-    /**
-     * Returns the state machine that the builder returned. Its copies have the same types, so they can share a codec.
-     *
-     * @return the machine of which this one is a copy, or else this one
-     * @since 0.2.0
-     */
-    public StateMachine<S> origin() {
-        return origin == null ? this : origin;
-    }
-
-    /**
-     * Builds a state machine whose folds call those of this one. This machine's observers then see what its own folds
-     * receive and return, and still see no dry run.
-     *
-     * @param definition builds the new machine around the one that it is given; it may be called twice
-     * @param <T> the type of the new machine's state, usually a {@link StateWrapper}
-     * @return the new machine
-     * @since 0.2.0
-     */
+    @Deprecated(since = "0.3.0")
     public <T> StateMachine<T> derive(Function<StateMachine<S>, StateMachine<T>> definition) {
-        StateMachine<T> derived = definition.apply(this);
-        return observers.isEmpty() && silent == null
-                ? derived
-                : new StateMachine<>(
-                        derived,
-                        derived.initial,
-                        derived.observers,
-                        definition.apply(unobserved()).unobserved());
+        return spi().derive(definition);
+    }
+
+    /**
+     * Returns a copy with another initial state.
+     *
+     * @deprecated Use {@link #spi}.
+     */
+    @Deprecated(since = "0.3.0")
+    public StateMachine<S> startingAt(S state) {
+        return spi().startingAt(state);
+    }
+
+    /**
+     * Returns a copy that reports to no observer.
+     *
+     * @deprecated Use {@link #spi}.
+     */
+    @Deprecated(since = "0.3.0")
+    public StateMachine<S> unobserved() {
+        return spi().unobserved();
+    }
+
+    /**
+     * Returns the machine that the builder returned.
+     *
+     * @deprecated Use {@link #spi}.
+     */
+    @Deprecated(since = "0.3.0")
+    public StateMachine<S> origin() {
+        return spi().origin();
+    }
+
+    /**
+     * Returns the relayed command types.
+     *
+     * @deprecated Use {@link #spi}.
+     */
+    @Deprecated(since = "0.3.0")
+    public List<Class<?>> relayed() {
+        return spi().relayed();
+    }
+
+    /**
+     * Returns whether a command replies {@code Void}.
+     *
+     * @deprecated Use {@link #spi}.
+     */
+    @Deprecated(since = "0.3.0")
+    public boolean repliesVoid(Command<?> command) {
+        return spi().repliesVoid(command);
+    }
+
+    private final class Spi implements MachineSpi<S> {
+        @Override
+        public <T> StateMachine<T> derive(Function<StateMachine<S>, StateMachine<T>> definition) {
+            StateMachine<T> derived = definition.apply(StateMachine.this);
+            return observers.isEmpty() && silent == null
+                    ? derived
+                    : new StateMachine<>(
+                            derived,
+                            derived.initial,
+                            derived.observers,
+                            definition.apply(unobserved()).spi().unobserved());
+        }
+
+        @Override
+        public StateMachine<S> startingAt(S state) {
+            return new StateMachine<>(
+                    StateMachine.this,
+                    Objects.requireNonNull(state, "The initial state must not be null."),
+                    observers,
+                    silent);
+        }
+
+        @Override
+        public StateMachine<S> unobserved() {
+            return new StateMachine<>(silent == null ? StateMachine.this : silent, initial, List.of(), null);
+        }
+
+        @Override
+        public StateMachine<S> origin() {
+            return origin == null ? StateMachine.this : origin;
+        }
+
+        @Override
+        public List<Class<?>> relayed() {
+            return relayed;
+        }
+
+        @Override
+        public boolean repliesVoid(Command<?> command) {
+            return withoutReply.contains(typeOf(command));
+        }
     }
 
     /** An enum constant with a body has its own class. */
@@ -396,21 +439,29 @@ public final class StateMachine<S> {
         }
 
         /**
-         * Declares a {@link Relayed} effect like {@link #emitting}, and the commands that folds put into it. A group
-         * does not start if one of them cannot be carried.
+         * {@return the declarations for libraries that build on another machine}
          *
-         * @param carrier a record that implements {@link Relayed} and has a fold
-         * @param commands the classes of the carried commands, which have folds too
-         * @return this builder
-         * @throws IllegalArgumentException if the carrier does not implement {@link Relayed}
-         * @since 0.2.0
+         * @since 0.3.0
          */
+        public MachineSpi.Builder<S> spi() {
+            return (carrier, commands) -> {
+                if (!Relayed.class.isAssignableFrom(carrier)) {
+                    throw new IllegalArgumentException(
+                            name(carrier) + " cannot carry commands; let it implement Relayed.");
+                }
+                relayed.addAll(commands);
+                return emitting(carrier);
+            };
+        }
+
+        /**
+         * Declares a relayed effect.
+         *
+         * @deprecated Use {@link #spi}.
+         */
+        @Deprecated(since = "0.3.0")
         public Builder<S> relaying(Class<?> carrier, Collection<Class<?>> commands) {
-            if (!Relayed.class.isAssignableFrom(carrier)) {
-                throw new IllegalArgumentException(name(carrier) + " cannot carry commands; let it implement Relayed.");
-            }
-            relayed.addAll(commands);
-            return emitting(carrier);
+            return spi().relaying(carrier, commands);
         }
 
         /**

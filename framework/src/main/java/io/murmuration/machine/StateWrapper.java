@@ -1,23 +1,17 @@
 package io.murmuration.machine;
 
 /**
- * A state that adds its own data to the state of another machine, for libraries that {@linkplain StateMachine#derive
- * build on a machine}. Implement it with a record that has one type parameter, and whose other components are
- * immutable. The content is checked, stored, aliased and migrated like a state of its own, but must not be bound to a
- * Pekko serializer.
+ * A state that adds its own data to the state of another machine.
  *
  * @param <S> the type of the content
  * @since 0.2.0
+ * @deprecated Moved to {@link io.murmuration.machine.spi.StateWrapper}.
  */
-public interface StateWrapper<S> {
-    /** {@return the other machine's state} */
+@Deprecated(since = "0.3.0")
+public interface StateWrapper<S> extends io.murmuration.machine.spi.StateWrapper<S> {
+    @Override
     S content();
 
-    /**
-     * Replaces the content.
-     *
-     * @param content another state of the other machine
-     * @return a wrapper with that content and this one's other components
-     */
+    @Override
     StateWrapper<S> withContent(S content);
 }

@@ -1,5 +1,6 @@
 package io.murmuration.spi;
 
+import io.murmuration.CommandEncoder;
 import io.murmuration.Group;
 import io.murmuration.GroupChange;
 import io.murmuration.Murmuration;
@@ -10,27 +11,41 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the groups of one node for a module that places them. A real node and a simulated one implement it. A method
- * that {@link Murmuration} also has behaves like that one.
+ * Runs the groups of one node for code that places them, as sharding does. Get it from {@link Murmuration#host}. Only
+ * real and simulated nodes implement it. A method that {@link Murmuration} also has behaves like that one, and those
+ * that start a replica throw like {@link Murmuration#start}.
+ *
+ * <p>{@code contacts} supplies the names of a few nodes that are probably members, or none. It is called on
+ * Murmuration's threads while no leader is known, so it must not block. Other nodes are asked in turn.
+ *
+ * @since 0.3.0
  */
 public interface GroupHost {
-    /** {@return the host of a real node} */
-    static GroupHost of(ActorSystem<?> system) {
-        return new NodeGroupHost(system);
-    }
+    /**
+     * Starts a replica like {@link Murmuration#start}. If it halts, diverges or finds its data corrupt, its commands
+     * and queries go to the members that serve, instead of failing.
+     */
+    <S> Replica<S> start(Group<S> group, Supplier<Collection<String>> contacts);
 
-    /** Starts a replica that follows {@code murmuration.members} and {@code murmuration.bootstrap-mode}. */
-    Replica<?> start(Group<?> group, Supplier<Collection<String>> contacts);
+    /**
+     * Creates a group like {@link Murmuration#create(Group)}, with its own initial members instead of
+     * {@code murmuration.members}. Call it with the same list on each of them, and {@link #join} after a restart.
+     *
+     * @throws IllegalArgumentException if the list has a blank or repeated name, or lacks this node
+     */
+    <S> Replica<S> create(Group<S> group, List<String> initialMembers, Supplier<Collection<String>> contacts);
 
-    /** Starts a replica that bootstraps the group with these members if it does not exist. */
-    Replica<?> create(Group<?> group, List<String> initialMembers, Supplier<Collection<String>> contacts);
+    /**
+     * Starts a replica that never bootstraps, whatever {@code murmuration.bootstrap-mode} says. A stored replica
+     * resumes. Otherwise it waits to be added, and meanwhile sends commands and queries to the members.
+     */
+    <S> Replica<S> join(Group<S> group, Supplier<Collection<String>> contacts);
 
-    /** Starts a replica that never bootstraps. */
-    Replica<?> join(Group<?> group, Supplier<Collection<String>> contacts);
+    /** Returns an encoder for the commands of a group's machine, without starting the group. */
+    CommandEncoder encoder(Group<?> group);
 
     /** Returns the client of a group that has no replica running here, and starts it if necessary. */
     RemoteClient client(Group<?> group, Supplier<Collection<String>> contacts);
@@ -42,10 +57,28 @@ public interface GroupHost {
     /** Stops the replica or client gracefully. */
     CompletionStage<Void> stop(String group);
 
-    /** Finds out whether this node stores a replica. */
+    /**
+     * Returns whether this node stores data of a group, without starting it or writing anything. A replica that was
+     * erased, or has never joined its group, does not count. A restored backup and the remains of an interrupted
+     * erasure do.
+     *
+     * @param group the group's name
+     * @return the answer. It fails with an {@link IllegalStateException} if the journal cannot be read
+     */
     CompletionStage<Boolean> hasReplica(String group);
 
-    /** Stops and erases the replica. Without force, it fails while the replica may be a member. */
+    /**
+     * Stops this node's replica of a group, if it is running, and erases its data. The group continues on its other
+     * members. After a later {@link Murmuration#start}, the replica waits to be added as a new member; from feature
+     * level 2 on, it never bootstraps. To delete the whole group, call {@link io.murmuration.ReplicaAdmin#deleteGroup}.
+     *
+     * @param group the group's name
+     * @param force whether to erase even a member. To the group that is a lost disk, so doing it on a majority of the
+     *     voters destroys the group permanently. Use it for a group that cannot commit its own deletion
+     * @return a stage that completes when the data is erased. Without force, it fails with an
+     *     {@link IllegalStateException}, and nothing changes, unless the replica has halted, has never joined the group
+     *     or knows that it was removed
+     */
     CompletionStage<Void> removeReplica(String group, boolean force);
 
     /** Reports what {@link Replica#watchGroup} emits, until the replica stops. The listener must not block. */

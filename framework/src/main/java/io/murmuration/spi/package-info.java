@@ -1,4 +1,4 @@
-/** What the other modules need from a node beyond the API for applications. It may change in any version. */
+/** What a library that places groups on nodes, such as sharding, needs beyond the API for applications. */
 @NullMarked
 package io.murmuration.spi;
 

@@ -1,6 +1,7 @@
 package io.murmuration.sharding;
 
 import io.murmuration.DeclinedException;
+import io.murmuration.GroupAdmin;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -22,6 +23,19 @@ public interface ShardAdmin {
 
     /** {@return this node's part in the service, without contacting another node} */
     LocalShards local();
+
+    /**
+     * Returns the admin API of one shard's group. It can replace a lost disk, and transfer leadership until the service
+     * next balances it. Other membership changes fail with a {@link DeclinedException}; use {@link #drain} instead.
+     *
+     * @param shard the shard's number, from 0
+     * @return the API
+     * @throws IndexOutOfBoundsException if there is no such shard
+     * @since 0.3.0
+     */
+    default GroupAdmin shard(int shard) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no admin API for a shard.");
+    }
 
     /**
      * Begins to move all replicas off a node. It receives none until {@link #cancelDrain}, even after a restart.

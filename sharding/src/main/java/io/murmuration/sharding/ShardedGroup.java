@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * must be the same on all nodes. Immutable.
  *
  * <pre>{@code
- * ShardedGroup.of("bank", Ledger.machine(), BankCommand.class, BankCommand::account, 12, 3)
+ * ShardedGroup.of("bank", Ledger.machine(), BankCommand.class, BankCommand::account, ShardSettings.ofShards(12))
  *     .routing(BalanceOf.class, BalanceOf::account);
  * }</pre>
  *
@@ -47,22 +47,19 @@ public final class ShardedGroup<S> {
     private final Group<S> group;
     private final Class<?> commands;
     private final Map<Class<?>, Function<Object, String>> keys;
-    private final int shards;
-    private final int replicationFactor;
+    private final ShardSettings settings;
     private final @Nullable String role;
 
     private ShardedGroup(
             Group<S> group,
             Class<?> commands,
             Map<Class<?>, Function<Object, String>> keys,
-            int shards,
-            int replicationFactor,
+            ShardSettings settings,
             @Nullable String role) {
         this.group = group;
         this.commands = commands;
         this.keys = Map.copyOf(keys);
-        this.shards = shards;
-        this.replicationFactor = replicationFactor;
+        this.settings = settings;
         this.role = role;
     }
 
@@ -73,29 +70,22 @@ public final class ShardedGroup<S> {
      * @param machine the state machine of each shard, whose state holds all keys of that shard
      * @param commands the sealed interface of all commands, as passed to {@code covering}
      * @param key returns a command's key; it must be pure, and must never change for a command
-     * @param shards the number of shards, which is fixed when the service is created
-     * @param replicationFactor the number of replicas of each shard, which is fixed too
+     * @param settings the number of shards and the replication factor
      * @param <S> the type of one shard's state
      * @param <C> the type of the commands
      * @return the definition
-     * @throws IllegalArgumentException if a value is out of range, or the machine has a command of another type
+     * @throws IllegalArgumentException if the name is invalid, or the machine has a command of another type
+     * @since 0.3.0
      */
     public static <S, C> ShardedGroup<S> of(
             String name,
             StateMachine<S> machine,
             Class<C> commands,
             Function<? super C, String> key,
-            int shards,
-            int replicationFactor) {
+            ShardSettings settings) {
         require(
                 NAME.matcher(name).matches(),
                 "The service name \"" + name + "\" is invalid; use 1 to 48 letters, digits, hyphens and underscores.");
-        require(
-                shards >= 1 && shards <= SHARDS_MAX,
-                "The number of shards is " + shards + "; it must be 1 to " + SHARDS_MAX + ".");
-        require(
-                replicationFactor >= 1 && replicationFactor <= REPLICAS_MAX,
-                "The replication factor is " + replicationFactor + "; it must be 1 to " + REPLICAS_MAX + ".");
         Objects.requireNonNull(key);
         Map<Class<?>, Function<Object, String>> keys = new HashMap<>();
         for (Class<?> type : machine.commands()) {
@@ -105,7 +95,23 @@ public final class ShardedGroup<S> {
                             + "; pass the sealed interface of all commands.");
             keys.put(type, command -> key.apply(commands.cast(command)));
         }
-        return new ShardedGroup<>(Group.of(name, machine), commands, keys, shards, replicationFactor, null);
+        return new ShardedGroup<>(Group.of(name, machine), commands, keys, settings, null);
+    }
+
+    /**
+     * Defines a sharded service.
+     *
+     * @deprecated Use the method that takes {@link ShardSettings}.
+     */
+    @Deprecated(since = "0.3.0")
+    public static <S, C> ShardedGroup<S> of(
+            String name,
+            StateMachine<S> machine,
+            Class<C> commands,
+            Function<? super C, String> key,
+            int shards,
+            int replicationFactor) {
+        return of(name, machine, commands, key, new ShardSettings(shards, replicationFactor));
     }
 
     /**
@@ -132,7 +138,7 @@ public final class ShardedGroup<S> {
                     all.put(type, query -> key.apply(queries.cast(query))) == null,
                     type.getSimpleName() + " has a key function already; remove one of the two.");
         }
-        return new ShardedGroup<>(group, commands, all, shards, replicationFactor, role);
+        return new ShardedGroup<>(group, commands, all, settings, role);
     }
 
     /**
@@ -152,7 +158,7 @@ public final class ShardedGroup<S> {
                     "The effect " + sent.getSimpleName() + " is a command, so it is sent to the shard of its key."
                             + " Remove its handler.");
         }
-        return new ShardedGroup<>(group.handling(type, handler), commands, keys, shards, replicationFactor, role);
+        return new ShardedGroup<>(group.handling(type, handler), commands, keys, settings, role);
     }
 
     /**
@@ -177,7 +183,7 @@ public final class ShardedGroup<S> {
      * @return a copy of this definition with the settings
      */
     public ShardedGroup<S> delivering(DeliverySettings settings) {
-        return new ShardedGroup<>(group.delivering(settings), commands, keys, shards, replicationFactor, role);
+        return new ShardedGroup<>(group.delivering(settings), commands, keys, this.settings, role);
     }
 
     /**
@@ -188,7 +194,7 @@ public final class ShardedGroup<S> {
      */
     public ShardedGroup<S> onRole(String clusterRole) {
         require(!clusterRole.isBlank(), "The role is empty; pass an entry of pekko.cluster.roles.");
-        return new ShardedGroup<>(group, commands, keys, shards, replicationFactor, clusterRole);
+        return new ShardedGroup<>(group, commands, keys, settings, clusterRole);
     }
 
     /**
@@ -210,7 +216,7 @@ public final class ShardedGroup<S> {
                 "The machine has other commands, queries or effects than that of " + name()
                         + "; define a new service.");
         Group<S> replaced = new Group<>(name(), machine, handlers(), delivery());
-        return new ShardedGroup<>(replaced, commands, keys, shards, replicationFactor, role);
+        return new ShardedGroup<>(replaced, commands, keys, settings, role);
     }
 
     /** {@return the service's name} */
@@ -247,12 +253,12 @@ public final class ShardedGroup<S> {
 
     /** {@return the number of shards} */
     public int shards() {
-        return shards;
+        return settings.shards();
     }
 
     /** {@return the number of replicas of each shard} */
     public int replicationFactor() {
-        return replicationFactor;
+        return settings.replicationFactor();
     }
 
     /** {@return the Pekko cluster role that a node needs to host replicas, if any} */
@@ -267,7 +273,7 @@ public final class ShardedGroup<S> {
      * @return the shard's number, from 0
      */
     public int shardOf(String key) {
-        return KeyHash.shardOf(key, shards);
+        return KeyHash.shardOf(key, shards());
     }
 
     /**
@@ -313,7 +319,7 @@ public final class ShardedGroup<S> {
      * @return the name under which status, metrics and the console list the shard
      */
     public String groupName(int shard) {
-        return name() + "-" + Objects.checkIndex(shard, shards) + "-of-" + shards;
+        return name() + "-" + Objects.checkIndex(shard, shards()) + "-of-" + shards();
     }
 
     /** {@return the name of the group that holds the placement map, such as {@code bank-placement}} */

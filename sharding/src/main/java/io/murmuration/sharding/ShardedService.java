@@ -46,6 +46,7 @@ public interface ShardedService extends GroupClient {
      * @return a stage that fails with an {@link IllegalStateException} if the service was created with another number
      *     of shards, replication factor or key hash, or is stopped on this node first
      */
+    @Override
     CompletionStage<Void> ready();
 
     /** {@return the API for placement and backups} */

@@ -37,7 +37,12 @@ final class ShardedGroupTest {
             .covering(Change.class);
 
     private static ShardedGroup<Long> define(String name, int shards, int replicas) {
-        return ShardedGroup.of(name, MACHINE, Change.class, Change::key, shards, replicas);
+        return ShardedGroup.of(
+                name,
+                MACHINE,
+                Change.class,
+                Change::key,
+                ShardSettings.ofShards(shards).withReplicationFactor(replicas));
     }
 
     /** Stored data depends on these values. They were computed by a separate implementation. */
@@ -107,7 +112,7 @@ final class ShardedGroupTest {
                 .isThrownBy(() -> define("bank", 12, 0))
                 .withMessageContaining("factor is 0");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> ShardedGroup.of("bank", MACHINE, Add.class, Add::key, 12, 3))
+                .isThrownBy(() -> ShardedGroup.of("bank", MACHINE, Add.class, Add::key, ShardSettings.ofShards(12)))
                 .withMessageContaining("Reset does not belong to Add");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> define("bank", 12, 3)

@@ -122,7 +122,7 @@ final class StateMachineTestKitHistory<S> {
 
     private void requireValid(Fingerprint before, Object given, Command<?> command, Applied<?, ?> result) {
         requireSame(before, given, "The state that the fold of " + command + " was given");
-        if (result.reply() == null && result.reason() == null && !machine.repliesVoid(command)) {
+        if (result.reply() == null && result.reason() == null && !machine.spi().repliesVoid(command)) {
             throw new AssertionError("The fold replied null to " + command
                     + ": the caller would only learn that the reply is lost. Reply with a value, such as an"
                     + " Optional, or reject the command.");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.shards.Accounts;
 import io.murmuration.testkit.sim.shards.Accounts.Balance;
@@ -33,7 +34,12 @@ final class ShardedTestKitTest {
                     return Applied.of(count + 1, meta.id()).emit("ping", new Ping(ping.next(), ping.key()));
                 })
                 .covering(Ping.class);
-        return StateMachineTestKit.of(ShardedGroup.of("pings", machine, Ping.class, Ping::key, 64, 1));
+        return StateMachineTestKit.of(ShardedGroup.of(
+                "pings",
+                machine,
+                Ping.class,
+                Ping::key,
+                ShardSettings.ofShards(64).withReplicationFactor(1)));
     }
 
     @Test

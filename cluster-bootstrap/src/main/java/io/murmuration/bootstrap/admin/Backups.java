@@ -84,7 +84,7 @@ final class Backups {
     /** Records that the caller has stored a backup. A finished download does not show that. */
     static void stored(Replica<?> replica, String taken) {
         try {
-            replica.backupStored(Instant.parse(taken));
+            replica.admin().backupStored(Instant.parse(taken));
         } catch (DateTimeParseException | IllegalArgumentException invalid) {
             throw ApiException.badRequest(
                     "\"taken\" is \"" + taken + "\"; it must be the time from the response to the backup request.");

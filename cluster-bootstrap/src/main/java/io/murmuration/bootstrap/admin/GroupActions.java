@@ -78,10 +78,14 @@ final class GroupActions {
 
     private Operations.Work startUnguarded(String action, RequestBody body) {
         return switch (action) {
-            case "members/add" -> change(body.allowing("nodes").names("nodes"), replica.members()::add);
-            case "members/remove" -> change(body.allowing("nodes").names("nodes"), replica.members()::remove);
-            case "members/set" -> change(body.allowing("nodes").names("nodes"), replica.members()::set);
-            case "members/replace" -> change(body.allowing("node").name("node"), replica.members()::replace);
+            case "members/add" ->
+                change(body.allowing("nodes").names("nodes"), replica.admin().members()::add);
+            case "members/remove" ->
+                change(body.allowing("nodes").names("nodes"), replica.admin().members()::remove);
+            case "members/set" ->
+                change(body.allowing("nodes").names("nodes"), replica.admin().members()::set);
+            case "members/replace" ->
+                change(body.allowing("node").name("node"), replica.admin().members()::replace);
             case "transfer" -> work(transfer(body.allowing("to").optionalName("to")), "Transferring leadership.");
             case "dismiss" -> work(dismiss(body.allowing("node").name("node")), "Dismissing the finding.");
             case "erase" -> work(erase(body.allowing("force").flag("force")), "Erasing the replica.");
@@ -90,9 +94,12 @@ final class GroupActions {
                 yield work(CompletableFuture.completedStage(result()), "Recording the backup.");
             }
             case "timers/retry" -> retryTimers(body.allowing("id", "all"));
-            case "timers/discard" -> intervene(timerId(body.allowing("id")), replica.pendingWork()::discardTimer);
-            case "effects/retry" -> intervene(effectId(body.allowing("id")), replica.pendingWork()::retryEffect);
-            case "effects/discard" -> intervene(effectId(body.allowing("id")), replica.pendingWork()::discardEffect);
+            case "timers/discard" ->
+                intervene(timerId(body.allowing("id")), replica.admin().pendingWork()::discardTimer);
+            case "effects/retry" ->
+                intervene(effectId(body.allowing("id")), replica.admin().pendingWork()::retryEffect);
+            case "effects/discard" ->
+                intervene(effectId(body.allowing("id")), replica.admin().pendingWork()::discardEffect);
             default -> {
                 body.allowing();
                 yield startWithoutFields(action);
@@ -106,15 +113,15 @@ final class GroupActions {
             case "reseed" -> work(reseed(), "Fetching another member's state.");
             case "verify" ->
                 work(
-                        replica.verify(deadline.remaining()).thenApply(Documents::comparison),
+                        replica.admin().verify(deadline.remaining()).thenApply(Documents::comparison),
                         "Waiting for the members to hash their states.");
             case "backup" ->
                 work(
-                        backups.take(() -> withLeader(status -> replica.backup(deadline.remaining()))),
+                        backups.take(() -> withLeader(status -> replica.admin().backup(deadline.remaining()))),
                         "Encoding the state.");
             case "delete" ->
                 work(
-                        withLeader(status -> replica.deleteGroup(deadline.remaining()))
+                        withLeader(status -> replica.admin().deleteGroup(deadline.remaining()))
                                 .thenApply(done -> result()),
                         "Deleting the group.");
             default -> throw new IllegalArgumentException("There is no action " + action + ".");
@@ -180,8 +187,8 @@ final class GroupActions {
             throw ApiException.badRequest("Set either \"id\", or \"all\" to true.");
         }
         return all
-                ? intervene(replica.pendingWork(), PendingWork::retryTimers)
-                : intervene(timerId(body), replica.pendingWork()::retryTimer);
+                ? intervene(replica.admin().pendingWork(), PendingWork::retryTimers)
+                : intervene(timerId(body), replica.admin().pendingWork()::retryTimer);
     }
 
     private static String timerId(RequestBody body) {
@@ -208,7 +215,8 @@ final class GroupActions {
     private CompletionStage<ObjectNode> transfer(Optional<String> to) {
         return withLeader(status -> {
                     if (to.isPresent()) {
-                        return replica.transferLeadership(to.get(), deadline.remaining())
+                        return replica.admin()
+                                .transferLeadership(to.get(), deadline.remaining())
                                 .thenApply(members -> to.get());
                     }
                     if (status.leader() == null) {
@@ -222,7 +230,7 @@ final class GroupActions {
 
     /** A snapshot that cannot be written is a failure of the node, not a refusal of the request. */
     private CompletionStage<ObjectNode> snapshot() {
-        return replica.snapshot(deadline.remaining()).handle((index, failure) -> {
+        return replica.admin().snapshot(deadline.remaining()).handle((index, failure) -> {
             if (failure == null) {
                 return result().put("index", index);
             }
@@ -239,7 +247,7 @@ final class GroupActions {
                     requireReseedable(
                             before.status(),
                             before.down() == null ? null : before.down().stop());
-                    replica.reseed();
+                    replica.admin().reseed();
                     return deadline.atMost(RESEED_START)
                             .poll(replica::status, status -> !HealthRules.participates(status));
                 })
@@ -287,7 +295,9 @@ final class GroupActions {
 
     private CompletionStage<ObjectNode> erase(boolean force) {
         Murmuration murmuration = node.murmuration();
-        return (force ? murmuration.forceRemoveReplica(replica.group()) : murmuration.removeReplica(replica.group()))
+        return (force
+                        ? murmuration.host().removeReplica(replica.group(), true)
+                        : murmuration.host().removeReplica(replica.group(), false))
                 .handle((done, failure) -> {
                     if (failure == null) {
                         return result();

@@ -42,7 +42,8 @@ final class LeaderTransfer {
             return CompletableFuture.failedStage(ApiException.declined(reasons.strip()));
         }
         String next = successors.get(0);
-        return replica.transferLeadership(next, deadline.remaining())
+        return replica.admin()
+                .transferLeadership(next, deadline.remaining())
                 .thenApply(members -> next)
                 .exceptionallyCompose(failure -> ApiException.unwrap(failure) instanceof DeclinedException declined
                         ? tryEach(

@@ -21,7 +21,7 @@ final class PendingDocuments {
         return page(
                 replica,
                 query,
-                replica.pendingWork()::timers,
+                replica.admin().pendingWork()::timers,
                 (json, timer) -> json.put("id", TimerIds.encode(timer.id()))
                         .put("key", timer.key())
                         .put("type", timer.type())
@@ -35,7 +35,7 @@ final class PendingDocuments {
         return page(
                 replica,
                 query,
-                replica.pendingWork()::effects,
+                replica.admin().pendingWork()::effects,
                 (json, effect) -> json.put("id", effect.id().toString())
                         .put("key", effect.key())
                         .put("type", effect.type())

@@ -63,7 +63,7 @@ final class ClusterViewsTest {
             assertThat(later.at("/2/view/node").asText()).isEqualTo("n3");
             assertThat(later.at("/2/view")).isEqualTo(stale.at("/2/view"));
 
-            assertThat(replicas.get(0).members().remove("n3")).succeedsWithin(LONG);
+            assertThat(replicas.get(0).admin().members().remove("n3")).succeedsWithin(LONG);
             awaitViews(cluster, 0, views -> {
                 assertThat(views).hasSize(2);
                 assertThat(views.at("/1/view/events").findValuesAsText("text")).endsWith("Voters: -N_1, n2.");

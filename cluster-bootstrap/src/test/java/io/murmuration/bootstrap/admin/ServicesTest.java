@@ -2,6 +2,7 @@ package io.murmuration.bootstrap.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +24,11 @@ final class ServicesTest {
     })
     void ownsOnlyItsShardsAndItsPlacementGroup(String group, boolean owned) {
         ShardedGroup<Long> definition = ShardedGroup.of(
-                "a-1", ConsoleNodes.counter("any", () -> {}).machine(), ConsoleNodes.Add.class, add -> "key", 12, 3);
+                "a-1",
+                ConsoleNodes.counter("any", () -> {}).machine(),
+                ConsoleNodes.Add.class,
+                add -> "key",
+                ShardSettings.ofShards(12));
 
         assertThat(Services.owns(definition, group)).isEqualTo(owned);
     }

@@ -23,6 +23,7 @@ import org.pcollections.TreePMap;
  * The state machine of the released data with timers, effects and idempotency keys, as one group or as a sharded
  * service. The class and component names are in the stored data: never change them or what a fold returns.
  */
+@SuppressWarnings("deprecation") // also runs on the releases
 record Accounts(TreePMap<String, Long> balances, List<Event> history) {
     static final String SERVICE = "purses";
     static final int SHARDS = 3;

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionException;
  * Writes the data directories of three nodes, and the state that they hold, into the directory named by its argument.
  * It runs on the release's classes. n1 and n2 end as in a crash; n3 has installed a snapshot and shuts down gracefully.
  */
+@SuppressWarnings("deprecation") // also runs on the releases
 final class FixtureWriter {
     static final String STATE = "state.txt";
     static final BankCommand.Deposit FIRST_DEPOSIT = new BankCommand.Deposit("alice", 1_000_000, "first");

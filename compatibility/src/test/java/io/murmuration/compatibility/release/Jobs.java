@@ -19,6 +19,7 @@ import org.pcollections.TreePMap;
  *
  * @param done each step that was applied, by log index
  */
+@SuppressWarnings("deprecation") // also runs on the releases
 record Jobs(TreePMap<Long, Finish> done) {
     static final String GROUP = "plain";
     static final String SERVICE = "sharded";

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * A child JVM that runs {@link Jobs} as one group and as a sharded service. It uses only the API of 0.2.0, so it runs
  * on any build since.
  */
+@SuppressWarnings("deprecation") // also runs on the releases
 record JobsNode(Murmuration murmuration, Replica<Jobs> group, ShardedService service) {
     /** Separates the parts of an answer: one for each replica on this node. */
     static final String SEPARATOR = " | ";

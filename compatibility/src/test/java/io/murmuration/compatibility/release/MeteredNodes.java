@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
  * Two nodes that together export every metric, because they use each feature that has series of its own. It uses only
  * the API of 0.2.0, so that it runs on that release too.
  */
+@SuppressWarnings("deprecation") // also runs on the releases
 public final class MeteredNodes {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class PublicApiTest {
     private static final Pattern IN_API_PACKAGE = Pattern.compile("io\\.murmuration"
-            + "(\\.(machine|bootstrap|tool|persistence|sharding|chaos|testkit(\\.(history|jvm|sim))?))?\\.\\w+");
+            + "(\\.(machine(\\.spi)?|spi|bootstrap|tool|persistence"
+            + "|sharding|chaos|testkit(\\.(history|jvm|sim))?))?\\.\\w+");
 
     private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(io/murmuration/[\\w/$]+)");
     private static final Pattern TYPE_IN_CONFIG = Pattern.compile("\"(io\\.murmuration\\.[\\w.$]+)\"");

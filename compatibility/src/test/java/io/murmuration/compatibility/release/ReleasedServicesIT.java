@@ -153,7 +153,7 @@ final class ReleasedServicesIT {
                 .as("what %s did after it was opened", group)
                 .containsExactlyInAnyOrderEntriesOf(recorded.pending());
         assertThat(state.balances()).as("the balances of %s", group).isEqualTo(recorded.balances());
-        StateComparison replicas = join(cluster.replicas(group).get(0).verify(TIMEOUT));
+        StateComparison replicas = join(cluster.replicas(group).get(0).admin().verify(TIMEOUT));
         assertThat(replicas.differing())
                 .as("the diverged replicas of %s", group)
                 .isEmpty();

@@ -46,6 +46,7 @@ import org.awaitility.Awaitility;
  * <p>The work of the round "snapshot" is in the backups and in each replica's snapshot. That of the round "tail" is
  * only in the logs.
  */
+@SuppressWarnings("deprecation") // also runs on the releases
 final class ServicesWriter {
     static final String GROUP = "accounts";
     static final String RECOVERED = "recovered";

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 
 /** A node as a child JVM. It uses only the release's API, so it runs on either build. */
+@SuppressWarnings("deprecation") // also runs on the releases
 final class UpgradeNode {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -14,7 +14,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.Relayed;
+import io.murmuration.machine.spi.Relayed;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;

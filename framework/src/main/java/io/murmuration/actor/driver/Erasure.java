@@ -139,7 +139,8 @@ public final class Erasure {
     /** The refusal to remove the replica of a member. */
     public static IllegalStateException stillMember(String group, String node) {
         return new IllegalStateException("According to its data, " + node + " is a member of group " + group
-                + ", which relies on it. Call members().remove(\"" + node + "\") first, or run \"murmuration members"
+                + ", which relies on it. Call admin().members().remove(\"" + node
+                + "\") first, or run \"murmuration members"
                 + " remove " + node + "\", or delete the group.");
     }
 }

@@ -14,7 +14,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@link io.murmuration.Replica#deleteGroup}. Its result comes from this node's replica, not the leader.
+ * One call of {@link io.murmuration.ReplicaAdmin#deleteGroup}. Its result comes from this node's replica, not the
+ * leader.
  */
 final class DeletionRequest {
 

@@ -232,6 +232,11 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         if (usage != null) {
             usage.request(asked.deadline());
         }
+        if (asked instanceof GatewayMessage.FindGroup) {
+            boolean found = driver.groupId() != null;
+            completions.decided(asked.outcome(), caller -> caller.complete(found));
+            return;
+        }
         if (client.forwardsQueries() && asked instanceof GatewayMessage.Read read && read.forward() != null) {
             completions.run(read.forward());
             return;

@@ -2,17 +2,28 @@ package io.murmuration.actor.gateway;
 
 import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
+import io.murmuration.actor.GatewayMessage;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.Query;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Implements {@link GroupClient} on top of a {@link Gateway}, for a node without a replica. Thread-safe. */
-public sealed class GatewayClient implements GroupClient permits GatewayRemoteClient {
-    private final String group;
-    private final RequestSubmitter submitter;
-    private final GroupSettings settings;
+/** Implements {@link GroupClient} on top of a {@link Gateway}. Thread-safe. */
+public sealed class GatewayClient implements GroupClient permits GatewayRemoteClient, GatewayReplica {
+    /** The JDK's shared timer for futures is unsuitable: it runs application callbacks, which may block it. */
+    static final ScheduledExecutorService TIMER = timer();
+
+    final String group;
+    final RequestSubmitter submitter;
+    final GroupSettings settings;
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final AtomicBoolean probing = new AtomicBoolean();
 
     public GatewayClient(String group, RequestSubmitter submitter, GroupSettings settings) {
         this.group = group;
@@ -23,6 +34,37 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
     @Override
     public String group() {
         return group;
+    }
+
+    @Override
+    public CompletionStage<Void> ready() {
+        if (!probing.getAndSet(true)) {
+            probeUntilReady();
+        }
+        return ready.whenCompleteAsync((done, failure) -> {}, submitter.callers());
+    }
+
+    private void probeUntilReady() {
+        String why = submitter.stopped();
+        if (why != null) {
+            ready.completeExceptionally(new IllegalStateException("The group " + group + " has stopped: " + why));
+            return;
+        }
+        probe().whenComplete((serves, failure) -> {
+            if (failure == null && serves) {
+                ready.complete(null);
+            } else {
+                var unused = TIMER.schedule(
+                        this::probeUntilReady, settings.electionTimeout().toNanos() / 2, TimeUnit.NANOSECONDS);
+            }
+        });
+    }
+
+    /** Finds out whether requests can be served now. */
+    CompletionStage<Boolean> probe() {
+        return submitter.call(
+                settings.askTimeout(),
+                call -> new GatewayMessage.FindGroup(call.askedAt(), call.deadline(), call.outcome()));
     }
 
     @Override
@@ -54,5 +96,17 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
     @Override
     public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
         return submitter.query(query, timeout);
+    }
+
+    private static ScheduledExecutorService timer() {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "murmuration-status-timeout");
+            thread.setDaemon(true);
+            return thread;
+        });
+        timer.setRemoveOnCancelPolicy(true);
+        timer.setKeepAliveTime(1, TimeUnit.MINUTES);
+        timer.allowCoreThreadTimeOut(true);
+        return timer;
     }
 }

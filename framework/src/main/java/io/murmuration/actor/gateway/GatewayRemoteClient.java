@@ -1,5 +1,6 @@
 package io.murmuration.actor.gateway;
 
+import io.murmuration.GroupAdmin;
 import io.murmuration.GroupSettings;
 import io.murmuration.MembersView;
 import io.murmuration.Membership;
@@ -10,15 +11,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Adds admin requests to a {@link GatewayClient}. Thread-safe. */
-public final class GatewayRemoteClient extends GatewayClient implements RemoteClient {
-    private final RequestSubmitter submitter;
+@SuppressWarnings("deprecation") // RemoteClient still declares the methods of GroupAdmin
+public final class GatewayRemoteClient extends GatewayClient implements RemoteClient, GroupAdmin {
     private final Supplier<List<String>> members;
 
     public GatewayRemoteClient(
             String group, RequestSubmitter submitter, GroupSettings settings, Supplier<List<String>> members) {
         super(group, submitter, settings);
-        this.submitter = submitter;
         this.members = members;
+    }
+
+    @Override
+    public GroupAdmin admin() {
+        return this;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.murmuration.Membership;
 import io.murmuration.NotAppliedException;
 import io.murmuration.PendingWork;
 import io.murmuration.Replica;
+import io.murmuration.ReplicaAdmin;
 import io.murmuration.ReplicaRole;
 import io.murmuration.StateComparison;
 import io.murmuration.Status;
@@ -17,15 +18,12 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.StatusReplies;
-import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.status.Explainer;
 import io.murmuration.actor.status.ReplicaView;
 import io.murmuration.actor.watch.WatchStreams;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Changed;
-import io.murmuration.machine.Command;
-import io.murmuration.machine.Keys;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.spi.Ancestry;
@@ -36,8 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,20 +50,14 @@ import org.slf4j.LoggerFactory;
  *
  * @param <S> the type of the state
  */
-public final class GatewayReplica<S> implements Replica<S> {
+@SuppressWarnings("deprecation") // Replica still declares the methods of ReplicaAdmin
+public final class GatewayReplica<S> extends GatewayClient implements Replica<S>, ReplicaAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayReplica.class);
 
-    /** The JDK's shared timer for futures is unsuitable: it runs application callbacks, which may block it. */
-    private static final ScheduledExecutorService TIMER = timer();
-
-    private final String group;
     private final ActorRef<GatewayMessage> gateway;
     private final QueryEvaluator evaluator;
-    private final RequestSubmitter submitter;
     private final GatewayHandle handle;
-    private final GroupSettings settings;
     private final WatchStreams<S> streams;
-    private final Executor callerExecutor;
     private final Codec codec;
     private final PendingPages pages;
     private final AtomicBoolean warnedOfSharing = new AtomicBoolean();
@@ -79,60 +69,17 @@ public final class GatewayReplica<S> implements Replica<S> {
             Codec codec,
             GroupSettings settings,
             Executor callerExecutor) {
-        this.group = group;
+        super(
+                group,
+                new RequestSubmitter(group, handle, machine.commands(), codec, settings, callerExecutor),
+                settings);
         this.gateway = handle.gateway();
         this.handle = handle;
         this.evaluator = new QueryEvaluator(group, machine);
-        this.submitter = new RequestSubmitter(group, handle, machine.commands(), codec, settings, callerExecutor);
-        this.settings = settings;
-        this.callerExecutor = callerExecutor;
         this.codec = codec;
         this.pages = new PendingPages(machine, codec);
         this.streams = new WatchStreams<>(group, gateway, settings.watchBytesMax());
         handle.stopped().thenAccept(streams::stop);
-    }
-
-    private static ScheduledExecutorService timer() {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "murmuration-status-timeout");
-            thread.setDaemon(true);
-            return thread;
-        });
-        timer.setRemoveOnCancelPolicy(true);
-        timer.setKeepAliveTime(1, TimeUnit.MINUTES);
-        timer.allowCoreThreadTimeOut(true);
-        return timer;
-    }
-
-    @Override
-    public String group() {
-        return group;
-    }
-
-    @Override
-    public <R> CompletionStage<R> ask(Command<R> command) {
-        return ask(command, settings.askTimeout());
-    }
-
-    @Override
-    public <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
-        return submitter.ask(command, timeout);
-    }
-
-    @Override
-    public <R> CompletionStage<R> ask(String key, Command<R> command) {
-        return ask(key, command, settings.askTimeout());
-    }
-
-    @Override
-    public <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
-        Keys.requireValid(key);
-        return submitter.ask(key, command, timeout);
-    }
-
-    @Override
-    public <R> CompletionStage<R> query(Query<R> query) {
-        return query(query, settings.askTimeout());
     }
 
     @Override
@@ -216,6 +163,16 @@ public final class GatewayReplica<S> implements Replica<S> {
     }
 
     @Override
+    CompletionStage<Boolean> probe() {
+        return read(state -> true);
+    }
+
+    @Override
+    public ReplicaAdmin admin() {
+        return this;
+    }
+
+    @Override
     public void requestSnapshot() {
         gateway.tell(new GatewayMessage.RequestSnapshot());
     }
@@ -243,7 +200,7 @@ public final class GatewayReplica<S> implements Replica<S> {
         CompletionStage<Long> readIndex = read((state, index) -> index, timeout, local);
         return readIndex
                 .thenCompose(index -> request.apply(wait, index))
-                .whenCompleteAsync((result, failure) -> {}, CompletionDispatcher.orInline(callerExecutor));
+                .whenCompleteAsync((result, failure) -> {}, submitter.callers());
     }
 
     @Override
@@ -286,8 +243,7 @@ public final class GatewayReplica<S> implements Replica<S> {
                         + " node, or ask another.")),
                 settings.askTimeout().toNanos(),
                 TimeUnit.NANOSECONDS);
-        return answer.whenCompleteAsync(
-                (pending, failure) -> timeout.cancel(false), CompletionDispatcher.orInline(callerExecutor));
+        return answer.whenCompleteAsync((pending, failure) -> timeout.cancel(false), submitter.callers());
     }
 
     @Override
@@ -304,8 +260,7 @@ public final class GatewayReplica<S> implements Replica<S> {
     public CompletionStage<Void> deleteGroup(Duration timeout) {
         RequestSubmitter.require(
                 timeout != null && !timeout.isNegative() && !timeout.isZero(), "The timeout must be positive.");
-        return DeletionRequest.submit(
-                handle, settings, submitter::order, CompletionDispatcher.orInline(callerExecutor), timeout);
+        return DeletionRequest.submit(handle, settings, submitter::order, submitter.callers(), timeout);
     }
 
     @Override
@@ -329,8 +284,7 @@ public final class GatewayReplica<S> implements Replica<S> {
         gateway.tell(new GatewayMessage.AskAncestry(answer));
         Future<?> timeout =
                 TIMER.schedule(() -> answer.completeExceptionally(new TimeoutException()), 2, TimeUnit.SECONDS);
-        return answer.whenCompleteAsync(
-                (ancestry, failure) -> timeout.cancel(false), CompletionDispatcher.orInline(callerExecutor));
+        return answer.whenCompleteAsync((ancestry, failure) -> timeout.cancel(false), submitter.callers());
     }
 
     /** Sends a message to this replica's group actor. */
@@ -345,7 +299,7 @@ public final class GatewayReplica<S> implements Replica<S> {
 
     /** Completes on the callers' executor, so that their callbacks block neither an actor nor the timer. */
     public <T> CompletionStage<T> fromStatus(Function<StatusReplies, T> convert) {
-        return statusReplies().thenApplyAsync(convert, CompletionDispatcher.orInline(callerExecutor));
+        return statusReplies().thenApplyAsync(convert, submitter.callers());
     }
 
     private CompletionStage<StatusReplies> statusReplies() {

@@ -251,6 +251,11 @@ public final class RequestSubmitter {
         return refused(recorder.reads(false), failure);
     }
 
+    /** Runs callers' callbacks, so that they block neither an actor nor a timer. */
+    Executor callers() {
+        return CompletionDispatcher.orInline(callerExecutor);
+    }
+
     /** Why the Gateway has stopped, or null. */
     @Nullable
     String stopped() {

@@ -188,7 +188,7 @@ public final class NodeRuntime {
     private Codec checked(Group<?> group) {
         NodeMemoryBudget.of(system);
         BusyGroups.of(system);
-        StateMachine<?> machine = group.machine().origin();
+        StateMachine<?> machine = group.machine().spi().origin();
         Codec known = codecOf(machine);
         if (known != null) {
             return known;

@@ -61,7 +61,7 @@ public record Blueprint<S>(
 
     /** The blueprint of the copy on which the leader does dry runs. It has no observers and no watchers. */
     public Blueprint<S> forDryRuns() {
-        return new Blueprint<>(group, self, machine.unobserved(), codec, settings.withWatchBytes(0), shape, id);
+        return new Blueprint<>(group, self, machine.spi().unobserved(), codec, settings.withWatchBytes(0), shape, id);
     }
 
     /** A standalone Machine for tools and tests. It belongs to no group, so its outcomes are never compared. */

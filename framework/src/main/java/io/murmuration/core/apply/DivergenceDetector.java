@@ -192,7 +192,7 @@ final class DivergenceDetector {
                 majority,
                 values(round),
                 "It stops because its state differs from the group's. Check the folds for clocks, randomness and the"
-                        + " iteration order of hash collections. Deploy the fix, then call Replica.reseed() on this"
+                        + " iteration order of hash collections. Deploy the fix, then call admin().reseed() on this"
                         + " replica, or run \"murmuration reseed\", to copy another member's state. If the folds are"
                         + " deterministic, check this node's memory and disk.");
         return new Diverged(group, index, sentence);

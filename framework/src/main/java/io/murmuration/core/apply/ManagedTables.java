@@ -10,7 +10,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
-import io.murmuration.machine.Relayed;
+import io.murmuration.machine.spi.Relayed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -32,7 +32,7 @@ final class ReplyEncoder {
             return withoutDigest(
                     ReplyLimits.declined(result.reason(), rejection(result.rejection(), name, meta, answers)));
         }
-        if (result.reply() == null && machine.repliesVoid(command)) {
+        if (result.reply() == null && machine.spi().repliesVoid(command)) {
             return withoutDigest(Reply.Replied.VOID);
         }
         if (result.reply() == null) {

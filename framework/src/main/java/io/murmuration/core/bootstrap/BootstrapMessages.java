@@ -57,7 +57,7 @@ final class BootstrapMessages {
                 + " its old identity, and the group continues without it while a majority of the voters is running."
                 + " Start " + node + " with its own, most recent data directory, never with an older copy,"
                 + " which would have forgotten votes and acknowledgements. Or call"
-                + " members().replace(\"" + node + "\") to replace the lost disk with this one." + orRun(node);
+                + " admin().members().replace(\"" + node + "\") to replace the lost disk with this one." + orRun(node);
     }
 
     static String anotherGroup(String node, UUID own, UUID other, boolean configured) {
@@ -71,7 +71,7 @@ final class BootstrapMessages {
         String node = from.node();
         return "The group knows " + known + ", but " + from + " asks to take part: the disk of " + node
                 + " was lost or replaced, or two processes use the name " + node + ". To admit it under that name,"
-                + " call members().replace(\"" + node + "\")." + orRun(node);
+                + " call admin().members().replace(\"" + node + "\")." + orRun(node);
     }
 
     private static String orRun(String node) {

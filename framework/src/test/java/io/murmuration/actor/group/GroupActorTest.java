@@ -218,14 +218,14 @@ class GroupActorTest {
     void releasesTheRecoveredStateAndEntriesAfterCompaction() {
         // No cache of Longs holds this one.
         result(replica.ask(new Add(1_000_000), TIMEOUT));
-        replica.requestSnapshot();
+        replica.admin().requestSnapshot();
         Awaitility.await().atMost(TIMEOUT).until(() -> result(replica.status()).snapshot() > 0);
         ORIGINS.clear();
         FAILURES.set(1);
         result(replica.ask(new Poison(), TIMEOUT));
         assertThat(ORIGINS).hasSizeGreaterThan(1);
 
-        replica.requestSnapshot();
+        replica.admin().requestSnapshot();
 
         Awaitility.await("the log has dropped what the snapshot holds, and nobody else keeps it")
                 .atMost(TIMEOUT)

@@ -18,8 +18,10 @@ import io.murmuration.actor.gateway.GatewayFixture.Change;
 import io.murmuration.actor.gateway.GatewayFixture.Strange;
 import io.murmuration.actor.gateway.GatewayFixture.Sum;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.persistence.testkit.PersistenceTestKitPlugin;
 import org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin;
@@ -147,5 +149,36 @@ class NodeClientTest {
         } finally {
             member.shutdownTestKit();
         }
+    }
+
+    @Test
+    void readyFailsIfTheClientOrReplicaStopsFirst() {
+        StateMachine<Long> machine = StateMachine.startingFrom(0L).coveringAll(List.of());
+        for (GroupClient client : List.of(
+                murmuration.client("bank", Change.class),
+                murmuration.host().join(Group.of("joined", machine), List::of))) {
+            CompletionStage<Void> ready = client.ready();
+            var unused = murmuration.stop(client.group());
+
+            assertThat(ready)
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(IllegalStateException.class);
+        }
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // released methods
+    void theDeprecatedMethodsPlaceAndEraseAReplica() {
+        Group<Long> group = Group.of("placed", StateMachine.startingFrom(0L).coveringAll(List.of()));
+        Duration within = Duration.ofSeconds(30);
+
+        assertThat(murmuration.create(group, List.of("n1")).ready()).succeedsWithin(within);
+        assertThat(murmuration.removeReplica("placed")).failsWithin(within);
+        assertThat(murmuration.stop("placed")).succeedsWithin(within);
+        assertThat(murmuration.hasReplica("placed")).succeedsWithin(within).isEqualTo(true);
+        assertThat(murmuration.join(group).ready()).succeedsWithin(within);
+        assertThat(murmuration.forceRemoveReplica("placed")).succeedsWithin(within);
+        assertThat(murmuration.hasReplica("placed")).succeedsWithin(within).isEqualTo(false);
     }
 }

@@ -279,9 +279,10 @@ class ExplainerTest {
         assertThat(situation.sentence(Kind.MEMBER_BEHIND))
                 .isEqualTo("n3 has lost entries that it had acknowledged, so the leader neither replicates to it nor"
                         + " counts it toward a quorum in this term. To replace that replica, run"
-                        + " \"murmuration erase --group bank --confirm bank --force\" with the URL of n3. Unless a"
-                        + " sharded service manages the group, then restart n3 with murmuration.bootstrap-mode = never,"
-                        + " and call members().replace(\"n3\") or run \"murmuration members replace n3 --group bank\".");
+                        + " \"murmuration erase --group bank --confirm bank --force\" with the URL of n3."
+                        + " Unless a sharded service manages the group, then restart n3 with"
+                        + " murmuration.bootstrap-mode = never, and call admin().members().replace(\"n3\")"
+                        + " or run \"murmuration members replace n3 --group bank\".");
     }
 
     @Test
@@ -325,7 +326,7 @@ class ExplainerTest {
         assertThat(situation.sentence(Kind.MEMBER_BEHIND))
                 .isEqualTo("n3 needs entries that this node no longer has, and there is no snapshot to offer. It"
                         + " cannot catch up until this node has a snapshot; run \"murmuration snapshot\" or"
-                        + " call requestSnapshot() on this node.");
+                        + " call admin().requestSnapshot() on this node.");
     }
 
     @Test

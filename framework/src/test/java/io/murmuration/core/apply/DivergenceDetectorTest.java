@@ -66,7 +66,7 @@ class DivergenceDetectorTest {
                 .hasMessageContaining("hash to 0000000000000007")
                 .hasMessageContaining("of the majority to 0000000000000008")
                 .hasMessageContaining("n2#0000: 0000000000000008, n3#0000: 0000000000000008")
-                .hasMessageContaining("call Replica.reseed() on this replica");
+                .hasMessageContaining("call admin().reseed() on this replica");
         assertThat(diverged.index()).isEqualTo(20);
     }
 

@@ -14,7 +14,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.Relayed;
+import io.murmuration.machine.spi.Relayed;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +33,7 @@ final class RelayedEffectsTest implements LeaderPort {
     private final List<Attempt> started = new ArrayList<>();
     private final List<String> reports = new ArrayList<>();
     private final Scripted group = new Scripted(builder -> builder.limitingEffects(BACKLOG, 1 << 20)
+            .spi()
             .relaying(Carrier.class, List.of())
             .on(carrier(), (state, carrier, meta) -> Applied.of(state).emit("k", new Scripted.Mail("answer"))));
     private final LeaderTasks tasks;

@@ -1,5 +1,6 @@
 package io.murmuration.sharding.node;
 
+import io.murmuration.Murmuration;
 import io.murmuration.sharding.routing.Scheduler;
 import io.murmuration.spi.GroupHost;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ public record NodeContext(
         ShardingSettings settings = ShardingSettings.from(system.settings().config());
         return new NodeContext(
                 settings,
-                GroupHost.of(system),
+                Murmuration.get(system).host(),
                 Scheduler.of(system.dispatchers().lookup(DispatcherSelector.blocking())),
                 new ClusterNodes(system, settings.node()),
                 LoggerFactory.getLogger(ServiceNode.class),

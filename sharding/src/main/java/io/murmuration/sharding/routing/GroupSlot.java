@@ -1,6 +1,7 @@
 package io.murmuration.sharding.routing;
 
 import io.murmuration.Group;
+import io.murmuration.GroupAdmin;
 import io.murmuration.GroupClient;
 import io.murmuration.MembersView;
 import io.murmuration.Membership;
@@ -70,26 +71,23 @@ public final class GroupSlot {
     /** Makes exactly these nodes the voters, as {@link Membership#set} does. */
     public CompletionStage<MembersView> setMembers(Collection<String> voters, Duration timeout) {
         List<String> nodes = List.copyOf(voters);
-        return routes.submit(timeout, true, (target, left) -> members(target).set(nodes, left));
+        return routes.submit(
+                timeout, true, (target, left) -> admin(target).members().set(nodes, left));
     }
 
     /** Replaces a voter's lost disk, as {@link Membership#replace} does. */
     public CompletionStage<MembersView> replace(String voter, Duration timeout) {
-        return routes.submit(timeout, true, (target, left) -> members(target).replace(voter, left));
-    }
-
-    /** Transfers leadership, as {@link Replica#transferLeadership} does. */
-    public CompletionStage<MembersView> transferLeadership(String voter, Duration timeout) {
         return routes.submit(
-                timeout,
-                true,
-                (target, left) -> target instanceof Replica<?> replica
-                        ? replica.transferLeadership(voter, left)
-                        : ((RemoteClient) target).transferLeadership(voter, left));
+                timeout, true, (target, left) -> admin(target).members().replace(voter, left));
     }
 
-    private static Membership members(GroupClient target) {
-        return target instanceof Replica<?> replica ? replica.members() : ((RemoteClient) target).members();
+    /** Transfers leadership, as {@link GroupAdmin#transferLeadership} does. */
+    public CompletionStage<MembersView> transferLeadership(String voter, Duration timeout) {
+        return routes.submit(timeout, true, (target, left) -> admin(target).transferLeadership(voter, left));
+    }
+
+    private static GroupAdmin admin(GroupClient target) {
+        return target instanceof Replica<?> replica ? replica.admin() : ((RemoteClient) target).admin();
     }
 
     /** Starts the replica if this node stores one, and returns whether one is running. */

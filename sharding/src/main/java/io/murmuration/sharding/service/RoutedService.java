@@ -2,7 +2,6 @@ package io.murmuration.sharding.service;
 
 import io.murmuration.CommandEncoder;
 import io.murmuration.Group;
-import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
@@ -24,7 +23,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +38,7 @@ public final class RoutedService implements ShardedService {
     private final ServiceNode node;
     private final ShardAdmin admin;
 
-    private RoutedService(
-            NodeContext context,
-            ShardedGroup<?> definition,
-            boolean host,
-            Function<ShardGroups, CommandEncoder> encoders) {
+    private RoutedService(NodeContext context, ShardedGroup<?> definition, boolean host, Consumer<ShardGroups> check) {
         this.definition = definition;
         this.askTimeout = context.settings().askTimeout();
         this.slots = IntStream.range(0, definition.shards())
@@ -56,29 +51,24 @@ public final class RoutedService implements ShardedService {
                 .toList();
         ShardClients clients = this::askShard;
         this.groups = new ShardGroups(definition, clients);
-        this.encoder = encoders.apply(groups);
+        check.accept(groups);
+        this.encoder = context.groups()
+                .encoder(Group.of(definition.name(), groups.group(0).machine()));
         this.node = new ServiceNode(context, definition, host, slots::get);
-        this.admin =
-                new ServiceAdmin(node, new DeliveryPause(definition.shards(), clients, context.scheduler()::millis));
+        this.admin = new ServiceAdmin(
+                node, new DeliveryPause(definition.shards(), clients, context.scheduler()::millis), slots);
     }
 
     /** Starts the service on a real node. A host also runs replicas. */
     public static RoutedService start(ActorSystem<?> system, ShardedGroup<?> definition, boolean host) {
-        return start(NodeContext.of(system), definition, host, groups -> {
-            // Groups start in the background, so check the types here, where the caller sees the error.
-            groups.check(system, host);
-            return Murmuration.get(system)
-                    .encoder(Group.of(definition.name(), groups.group(0).machine()));
-        });
+        // Groups start in the background, so check the types here, where the caller sees the error.
+        return start(NodeContext.of(system), definition, host, groups -> groups.check(system, host));
     }
 
-    /** Starts the service on a real or simulated node, whose encoder of the shards' commands the function returns. */
+    /** Starts the service on a real or simulated node, unless the check of its groups throws. */
     public static RoutedService start(
-            NodeContext context,
-            ShardedGroup<?> definition,
-            boolean host,
-            Function<ShardGroups, CommandEncoder> encoders) {
-        RoutedService service = new RoutedService(context, definition, host, encoders);
+            NodeContext context, ShardedGroup<?> definition, boolean host, Consumer<ShardGroups> check) {
+        RoutedService service = new RoutedService(context, definition, host, check);
         var unused = service.node.refused().thenCompose(service::closeShards);
         service.node.start();
         return service;

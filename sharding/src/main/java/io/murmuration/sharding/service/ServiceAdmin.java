@@ -1,17 +1,25 @@
 package io.murmuration.sharding.service;
 
+import io.murmuration.GroupAdmin;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardAdmin;
 import io.murmuration.sharding.node.ServiceNode;
+import io.murmuration.sharding.routing.GroupSlot;
 import io.murmuration.sharding.shard.DeliveryPause;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /** Combines the placement's admin requests with the pause of deliveries. */
-record ServiceAdmin(ServiceNode node, DeliveryPause pause) implements ShardAdmin {
+record ServiceAdmin(ServiceNode node, DeliveryPause pause, List<GroupSlot> slots) implements ShardAdmin {
+    @Override
+    public GroupAdmin shard(int shard) {
+        return new SlotAdmin(slots.get(shard));
+    }
+
     @Override
     public CompletionStage<Placement> placement(Duration timeout) {
         return node.placement(timeout);

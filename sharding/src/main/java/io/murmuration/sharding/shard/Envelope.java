@@ -1,7 +1,7 @@
 package io.murmuration.sharding.shard;
 
 import io.murmuration.machine.Command;
-import io.murmuration.machine.Relayed;
+import io.murmuration.machine.spi.Relayed;
 import java.util.OptionalLong;
 import java.util.UUID;
 

@@ -3,7 +3,7 @@ package io.murmuration.sharding.shard;
 import io.murmuration.Delivery;
 import io.murmuration.EffectHandler;
 import io.murmuration.NotAppliedException;
-import io.murmuration.machine.Relayed;
+import io.murmuration.machine.spi.Relayed;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;

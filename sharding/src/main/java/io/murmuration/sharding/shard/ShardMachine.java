@@ -34,13 +34,14 @@ final class ShardMachine<S> {
 
     /** The machine of shard 0. */
     static <S> StateMachine<ShardState<S>> of(ShardedGroup<S> definition) {
-        return definition.machine().derive(application -> new ShardMachine<>(definition, application).build());
+        return definition.machine().spi().derive(application -> new ShardMachine<>(definition, application).build());
     }
 
     /** The machine of another shard. */
     static <S> StateMachine<ShardState<S>> numbered(StateMachine<ShardState<S>> first, int shard) {
-        return first.startingAt(
-                new ShardState<>(Mailbox.empty(shard), first.initial().content()));
+        return first.spi()
+                .startingAt(
+                        new ShardState<>(Mailbox.empty(shard), first.initial().content()));
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // the application's builder has checked the types of the replies
@@ -72,7 +73,7 @@ final class ShardMachine<S> {
         MachineOptions options = application.options();
         options.effects().stream().filter(type -> !sentTypes.contains(type)).forEach(builder::emitting);
         if (!sentTypes.isEmpty()) {
-            builder.relaying(Envelope.class, definition.sentCommands());
+            builder.spi().relaying(Envelope.class, definition.sentCommands());
         }
         if (options.rejectsOnException()) {
             builder.rejectingOnException();

@@ -1,6 +1,6 @@
 package io.murmuration.sharding.shard;
 
-import io.murmuration.machine.StateWrapper;
+import io.murmuration.machine.spi.StateWrapper;
 
 /**
  * The state of a shard's group.

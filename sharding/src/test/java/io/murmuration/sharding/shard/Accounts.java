@@ -4,6 +4,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.util.stream.IntStream;
 import org.pcollections.TreePMap;
@@ -79,7 +80,12 @@ final class Accounts {
     }
 
     static ShardedGroup<Ledger> service(StateMachine<Ledger> machine, int shards) {
-        return ShardedGroup.of("bank", machine, BankCommand.class, BankCommand::account, shards, 1);
+        return ShardedGroup.of(
+                "bank",
+                machine,
+                BankCommand.class,
+                BankCommand::account,
+                ShardSettings.ofShards(shards).withReplicationFactor(1));
     }
 
     /** The first name with this prefix that belongs to the shard. */

@@ -8,6 +8,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.Codecs;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,8 +51,7 @@ final class BackPressureTest implements ShardClients {
                     .covering(Step.class),
             Step.class,
             Step::key,
-            SHARDS,
-            1);
+            ShardSettings.ofShards(SHARDS).withReplicationFactor(1));
     private static final Codec CODEC = Codecs.of(ShardMachine.of(SERVICE));
 
     private final List<SimulatedShard> shards = new ArrayList<>();

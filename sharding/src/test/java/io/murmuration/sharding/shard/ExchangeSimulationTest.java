@@ -9,6 +9,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.Codecs;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,8 +79,7 @@ class ExchangeSimulationTest {
                     .covering(Part.class),
             Part.class,
             Part::account,
-            SHARDS,
-            1);
+            ShardSettings.ofShards(SHARDS).withReplicationFactor(1));
 
     private static final Codec CODEC = Codecs.of(ShardMachine.of(SERVICE));
 

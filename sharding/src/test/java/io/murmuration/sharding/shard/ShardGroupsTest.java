@@ -14,6 +14,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.Accounts.BalanceOf;
 import io.murmuration.sharding.shard.Accounts.Refund;
@@ -110,7 +111,7 @@ class ShardGroupsTest implements ShardClients {
         awaitBalance(0, local, 110);
         awaitFailing(0, "bank-2-of-3 is unavailable");
 
-        get(replicas.get(0).snapshot(TIMEOUT));
+        get(replicas.get(0).admin().snapshot(TIMEOUT));
         get(node.stop(bank.groupName(0)));
         Stream.of(0, 2).forEach(shard -> replicas.put(shard, node.start(groups.group(shard))));
         awaitBalance(2, down, 120);
@@ -175,7 +176,12 @@ class ShardGroupsTest implements ShardClients {
         StateMachine<Long> machine = jobs(broken)
                 .observed((command, meta, before, result) -> observed.add(command.getClass()
                                 .getSimpleName() + " " + before.getClass().getSimpleName()));
-        start(ShardedGroup.of("jobs", machine, Job.class, job -> "", 1, 1)
+        start(ShardedGroup.of(
+                        "jobs",
+                        machine,
+                        Job.class,
+                        job -> "",
+                        ShardSettings.ofShards(1).withReplicationFactor(1))
                 .handling(Mail.class, (mail, delivery) -> CompletableFuture.completedFuture(Later.RESULT))
                 .delivering(DeliverySettings.DEFAULT.withBackoff(Duration.ofMillis(50), Duration.ofMillis(50))));
         await().atMost(TIMEOUT).until(() -> content(0).equals(1_000L));
@@ -199,8 +205,14 @@ class ShardGroupsTest implements ShardClients {
 
     @Test
     void aHostNeedsAHandlerForEachEffectThatIsNoCommand() {
-        ShardGroups groups =
-                new ShardGroups(ShardedGroup.of("jobs", jobs(new AtomicBoolean()), Job.class, job -> "", 1, 1), this);
+        ShardGroups groups = new ShardGroups(
+                ShardedGroup.of(
+                        "jobs",
+                        jobs(new AtomicBoolean()),
+                        Job.class,
+                        job -> "",
+                        ShardSettings.ofShards(1).withReplicationFactor(1)),
+                this);
 
         groups.check(KIT.system(), false);
         assertThatThrownBy(() -> groups.check(KIT.system(), true)).hasMessageContaining(".handling(Mail.class, ...)");
@@ -214,12 +226,19 @@ class ShardGroupsTest implements ShardClients {
                 .version(2)
                 .fold(Upgrade.class, (count, upgrade) -> count)
                 .covering(Upgrade.class);
-        ShardGroups groups = new ShardGroups(ShardedGroup.of("plain", machine, Job.class, job -> "", 2, 1), this);
+        ShardGroups groups = new ShardGroups(
+                ShardedGroup.of(
+                        "plain",
+                        machine,
+                        Job.class,
+                        job -> "",
+                        ShardSettings.ofShards(2).withReplicationFactor(1)),
+                this);
 
         assertThat(groups.group(1).machine().options()).isEqualTo(machine.options());
         assertThat(groups.group(1).machine().options().needsDryRun()).isFalse();
-        assertThat(groups.group(1).machine().origin())
-                .isSameAs(groups.group(0).machine().origin());
+        assertThat(groups.group(1).machine().spi().origin())
+                .isSameAs(groups.group(0).machine().spi().origin());
     }
 
     @Test

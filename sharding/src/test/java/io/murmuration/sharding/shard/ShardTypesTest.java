@@ -18,6 +18,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
@@ -126,7 +127,14 @@ class ShardTypesTest {
     }
 
     private static ShardGroups groups(StateMachine<?> machine) {
-        return new ShardGroups(ShardedGroup.of("s", machine, Object.class, command -> "", 2, 1), null);
+        return new ShardGroups(
+                ShardedGroup.of(
+                        "s",
+                        machine,
+                        Object.class,
+                        command -> "",
+                        ShardSettings.ofShards(2).withReplicationFactor(1)),
+                null);
     }
 
     private static Codec codec(ActorTestKit kit, StateMachine<?> machine) {

@@ -119,7 +119,7 @@ public enum Fault {
      */
     SCARCE_MEMORY,
     /**
-     * Not a fault: nodes compare the members' states, as {@code Replica.verify} does.
+     * Not a fault: nodes compare the members' states, as {@code ReplicaAdmin.verify} does.
      *
      * @since 0.2.0
      */

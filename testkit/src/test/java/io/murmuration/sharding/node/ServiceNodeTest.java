@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.DeclinedException;
+import io.murmuration.Group;
+import io.murmuration.GroupAdmin;
 import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
+import io.murmuration.RemoteClient;
 import io.murmuration.Replica;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.Placement.NodeState;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.Sharding;
@@ -67,7 +71,12 @@ final class ServiceNodeTest {
         StateMachine<Long> machine = StateMachine.startingFrom(0L)
                 .on(Add.class, (count, add, meta) -> Applied.of(count + 1, count + 1))
                 .covering(Add.class);
-        return ShardedGroup.of("c", machine, Add.class, Add::key, shards, replicationFactor);
+        return ShardedGroup.of(
+                "c",
+                machine,
+                Add.class,
+                Add::key,
+                ShardSettings.ofShards(shards).withReplicationFactor(replicationFactor));
     }
 
     private ShardedService start(int n) {
@@ -154,7 +163,7 @@ final class ServiceNodeTest {
         return Stream.concat(
                         Stream.of(definition.placementGroup()),
                         IntStream.range(0, definition.shards()).mapToObj(definition::groupName))
-                .filter(group -> result(Murmuration.get(system(n)).hasReplica(group)))
+                .filter(group -> result(Murmuration.get(system(n)).host().hasReplica(group)))
                 .toList();
     }
 
@@ -224,7 +233,7 @@ final class ServiceNodeTest {
         kill(3);
 
         for (int n : List.of(0, 1)) {
-            result(Murmuration.get(system(n)).forceRemoveReplica(COUNTERS.placementGroup()));
+            result(Murmuration.get(system(n)).host().removeReplica(COUNTERS.placementGroup(), true));
         }
         kill(2);
         ShardedService restarted = start(2);
@@ -260,7 +269,12 @@ final class ServiceNodeTest {
         StateMachine<Long> machine = StateMachine.startingFrom(0L)
                 .fold(AddAll.class, (sum, add) -> add.amounts().stream().reduce(sum, Long::sum))
                 .covering(AddAll.class);
-        ShardedGroup<Long> definition = ShardedGroup.of("sums", machine, AddAll.class, AddAll::key, 1, 1);
+        ShardedGroup<Long> definition = ShardedGroup.of(
+                "sums",
+                machine,
+                AddAll.class,
+                AddAll::key,
+                ShardSettings.ofShards(1).withReplicationFactor(1));
         String members = "murmuration.members = [n0]";
         ShardedService host = Sharding.get(node(0, "disk", members)).start(definition);
         List<Long> buffer = new ArrayList<>(List.of(1L));
@@ -289,5 +303,30 @@ final class ServiceNodeTest {
                 ConfigFactory.parseString("murmuration { node = a, sharding.concurrent-moves-per-node = 0 }"));
         assertThatThrownBy(() -> ShardingSettings.from(config))
                 .hasMessage("murmuration.sharding.concurrent-moves-per-node is 0; it must be 1 to 1000.");
+    }
+
+    @Test
+    @Tag("slow")
+    void aServiceAReplicaAndAClientShareReadinessAndAdministration() {
+        List<ShardedService> services = List.of(start(0), start(1), start(2));
+        Group<Long> plain = Group.of("plain", COUNTERS.machine());
+        RemoteClient client = Murmuration.get(system(2)).client(plain, List::of);
+        CompletionStage<Void> found = client.ready();
+        result(services.get(0).ready());
+        assertThat(found).isNotDone();
+
+        Replica<Long> replica = Murmuration.get(system(0)).host().create(plain, List.of("n0"), List::of);
+        result(replica.ready());
+        result(found);
+
+        GroupAdmin shard = services.get(2).admin().shard(1);
+        for (GroupAdmin admin : List.of(replica.admin(), client.admin(), shard)) {
+            assertThat(result(admin.transferLeadership("n0", TIMEOUT)).voters()).contains("n0");
+            assertThat(result(admin.members().replace("n0")).voters()).contains("n0");
+        }
+        assertThat(shard.members().remove("n0"))
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withCauseInstanceOf(DeclinedException.class);
     }
 }

@@ -12,7 +12,6 @@ import io.murmuration.Status;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.spi.GroupHost;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,7 +85,11 @@ final class GroupSlotTest {
 
     private static GroupSlot slot(int n, String name) {
         return new GroupSlot(
-                GroupHost.of(SYSTEMS.get(n)), () -> Group.of(name, COUNTER), name, List::of, Scheduler.of(BLOCKING));
+                Murmuration.get(SYSTEMS.get(n)).host(),
+                () -> Group.of(name, COUNTER),
+                name,
+                List::of,
+                Scheduler.of(BLOCKING));
     }
 
     private static List<GroupSlot> slots(String name) {
@@ -175,7 +178,7 @@ final class GroupSlotTest {
             awaitRemoval(slots.get(from));
             assertThat(result(count(slots.get(from)))).isPositive();
             result(slots.get(from).erase(false));
-            assertThat(result(node(from).hasReplica("moving"))).isFalse();
+            assertThat(result(node(from).host().hasReplica("moving"))).isFalse();
             load.awaitProgress();
         }
         load.stopped = true;
@@ -240,7 +243,7 @@ final class GroupSlotTest {
         slots.forEach(slot -> result(slot.create(List.of("n0", "n1", "n2"))));
         assertThat(result(add(slots.get(2)))).isEqualTo(1);
 
-        result(node(2).forceRemoveReplica("lost"));
+        result(node(2).host().removeReplica("lost", true));
         assertThat(result(add(slots.get(2)))).isEqualTo(2);
         assertThat(result(slots.get(2).transferLeadership("n1", TIMEOUT)).voters())
                 .hasSize(3);
@@ -259,7 +262,7 @@ final class GroupSlotTest {
     void heldCallsAreBoundedInTimeAndNumber() {
         CompletableFuture<Void> gate = new CompletableFuture<>();
         GroupSlot slot = new GroupSlot(
-                GroupHost.of(SYSTEMS.get(0)),
+                Murmuration.get(SYSTEMS.get(0)).host(),
                 () -> {
                     gate.join();
                     return Group.of("held", COUNTER);
@@ -281,15 +284,19 @@ final class GroupSlotTest {
         assertThatThrownBy(() -> result(held.get(0))).hasMessageContaining("Closed in mid-switch.");
         assertThat(held).allMatch(call -> call.toCompletableFuture().isCompletedExceptionally());
         // The name is free again, so the client that was being created has been stopped.
-        assertThat(node(0).join(Group.of("held", COUNTER)).group()).isEqualTo("held");
+        assertThat(node(0).host().join(Group.of("held", COUNTER), List::of).group())
+                .isEqualTo("held");
     }
 
     @Test
     void refusesInitialMembersThatCannotWork() {
         Group<Long> group = Group.of("wrong", COUNTER);
 
-        assertThatThrownBy(() -> node(0).create(group, List.of("n1"))).hasMessageContaining("n0, is not among");
-        assertThatThrownBy(() -> node(0).create(group, List.of("n0", "n0"))).hasMessageContaining("each once");
-        assertThatThrownBy(() -> node(0).create(group, List.of())).hasMessageContaining("at least one node");
+        assertThatThrownBy(() -> node(0).host().create(group, List.of("n1"), List::of))
+                .hasMessageContaining("n0, is not among");
+        assertThatThrownBy(() -> node(0).host().create(group, List.of("n0", "n0"), List::of))
+                .hasMessageContaining("each once");
+        assertThatThrownBy(() -> node(0).host().create(group, List.of(), List::of))
+                .hasMessageContaining("at least one node");
     }
 }

@@ -8,6 +8,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Fold;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.shards.Accounts;
 import java.time.Duration;
@@ -42,7 +43,7 @@ final class SimulatedServiceTest {
                 .on(Pay.class, (sum, pay, meta) -> Applied.of(sum - 1).emit("pay", new Receive(pay.to())))
                 .on(Receive.class, receive)
                 .coveringAll(List.of(Pay.class, Receive.class));
-        return ShardedGroup.of("payments", machine, Change.class, Change::key, 2, 3);
+        return ShardedGroup.of("payments", machine, Change.class, Change::key, ShardSettings.ofShards(2));
     }
 
     private static Report pay(Fold<Long, Receive, Void> receive, String to) {
@@ -150,8 +151,8 @@ final class SimulatedServiceTest {
 
     @Test
     void showsAWorkloadItsRepliesAndSendsItsQueries() {
-        ShardedGroup<Long> service =
-                ShardedGroup.of("jobs", JOBS, Change.class, Change::key, 2, 3).routing(Taken.class, Taken::key);
+        ShardedGroup<Long> service = ShardedGroup.of("jobs", JOBS, Change.class, Change::key, ShardSettings.ofShards(2))
+                .routing(Taken.class, Taken::key);
         for (SimulatedCluster<Long> cluster : List.of(SimulatedCluster.of(JOBS), SimulatedCluster.of(service))) {
             List<Call> calls = new ArrayList<>();
 

@@ -6,6 +6,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.Sharding;
@@ -54,7 +55,11 @@ public final class ShardedProgram {
     private static ShardedService start(ActorSystem<?> system) {
         // sample start begins
         ShardedGroup<Stock> definition = ShardedGroup.of(
-                        "stock", machine(), Receive.class, Receive::item, 12, 3) // 12 shards, 3 replicas of each
+                        "stock",
+                        machine(),
+                        Receive.class,
+                        Receive::item,
+                        ShardSettings.ofShards(12).withReplicationFactor(3))
                 .routing(CountOf.class, CountOf::item);
         ShardedService stock = Sharding.get(system).start(definition);
         // sample start ends

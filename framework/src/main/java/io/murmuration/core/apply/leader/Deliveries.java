@@ -10,7 +10,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
-import io.murmuration.machine.Relayed;
+import io.murmuration.machine.spi.Relayed;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

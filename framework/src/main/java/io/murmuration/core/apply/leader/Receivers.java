@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the attempts of {@link io.murmuration.machine.Relayed} effects start. Each receiver has the whole
+ * Decides when the attempts of {@link io.murmuration.machine.spi.Relayed} effects start. Each receiver has the whole
  * concurrency to itself. One that is unavailable gets one probe at a time, however many effects wait for it. Bounded by
  * the backlog's keys. Not thread-safe.
  *

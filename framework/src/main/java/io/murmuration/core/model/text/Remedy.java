@@ -36,7 +36,7 @@ public final class Remedy {
     public static String thenReplace(String node) {
         return " Unless a sharded service manages the group, then restart " + node
                 + " with murmuration.bootstrap-mode = never,"
-                + " and call members().replace(\"" + node + "\") or run \"murmuration members replace " + node
+                + " and call admin().members().replace(\"" + node + "\") or run \"murmuration members replace " + node
                 + " --group " + GROUP + "\".";
     }
 

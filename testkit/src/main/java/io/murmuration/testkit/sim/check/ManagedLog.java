@@ -426,7 +426,7 @@ final class ManagedLog {
     private <S> boolean throwsIn(StateMachine<S> release, Command<?> command, Meta meta) {
         Applied<S, ?> result;
         try {
-            result = release.unobserved().apply((S) state, command, meta);
+            result = release.spi().unobserved().apply((S) state, command, meta);
         } catch (Throwable thrown) {
             return true;
         }

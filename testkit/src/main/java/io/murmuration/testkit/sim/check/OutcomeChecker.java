@@ -108,7 +108,7 @@ final class OutcomeChecker {
         if (call != null
                 && result.reply() == null
                 && result.reason() == null
-                && !node.environment().machine(node).repliesVoid(command)) {
+                && !node.environment().machine(node).spi().repliesVoid(command)) {
             throw Invariant.TRUE_ANSWER.violatedBy("The fold replied null to " + command
                     + ", but a reply must not be null. Reply with a value, such as an Optional, or reject the"
                     + " command.");

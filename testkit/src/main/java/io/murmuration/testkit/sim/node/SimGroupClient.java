@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.GroupAdmin;
 import io.murmuration.MembersView;
 import io.murmuration.Membership;
 import io.murmuration.RemoteClient;
@@ -14,7 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The requests that a simulated replica and a simulated client share. Not thread-safe. */
-class SimGroupClient implements RemoteClient {
+@SuppressWarnings("deprecation") // RemoteClient still declares the methods of GroupAdmin
+class SimGroupClient implements RemoteClient, GroupAdmin {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     final SimNode node;
@@ -54,6 +56,11 @@ class SimGroupClient implements RemoteClient {
     @Override
     public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
         return gateway.submit(gateway.reading(query), timeout);
+    }
+
+    @Override
+    public GroupAdmin admin() {
+        return this;
     }
 
     @Override

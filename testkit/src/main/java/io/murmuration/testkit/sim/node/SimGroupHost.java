@@ -35,8 +35,9 @@ public final class SimGroupHost implements GroupHost {
         this.host = host;
     }
 
-    /** {@return an encoder that leaves commands as they are, for {@link SimCodec}} */
-    public CommandEncoder encoder() {
+    /** The encoder leaves commands as they are, for {@link SimCodec}. */
+    @Override
+    public CommandEncoder encoder(Group<?> group) {
         return SimGroupClient.Keyed::new;
     }
 
@@ -48,27 +49,28 @@ public final class SimGroupHost implements GroupHost {
     }
 
     @Override
-    public Replica<?> start(Group<?> group, Supplier<Collection<String>> contacts) {
+    public <S> Replica<S> start(Group<S> group, Supplier<Collection<String>> contacts) {
         return replica(new Placing(
                 Placing.Kind.START, group, node(group.name()).startup().initialMembers(), contacts));
     }
 
     @Override
-    public Replica<?> create(Group<?> group, List<String> initialMembers, Supplier<Collection<String>> contacts) {
+    public <S> Replica<S> create(Group<S> group, List<String> initialMembers, Supplier<Collection<String>> contacts) {
         return replica(new Placing(Placing.Kind.CREATE, group, initialMembers, contacts));
     }
 
     @Override
-    public Replica<?> join(Group<?> group, Supplier<Collection<String>> contacts) {
+    public <S> Replica<S> join(Group<S> group, Supplier<Collection<String>> contacts) {
         return replica(
                 new Placing(Placing.Kind.JOIN, group, List.of(node(group.name()).name()), contacts));
     }
 
-    private Replica<?> replica(Placing placing) {
+    @SuppressWarnings("unchecked") // the replica runs the machine of the group that was passed
+    private <S> Replica<S> replica(Placing placing) {
         SimNode node = unused(placing.group());
         SimGroupReplica replica = new SimGroupReplica(node, node.place(placing));
         started.put(placing.group().name(), replica);
-        return replica;
+        return (Replica<S>) replica;
     }
 
     @Override

@@ -1,10 +1,14 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.Backup;
 import io.murmuration.Explanation;
 import io.murmuration.GroupChange;
 import io.murmuration.Indexed;
 import io.murmuration.MembersView;
+import io.murmuration.PendingWork;
 import io.murmuration.Replica;
+import io.murmuration.ReplicaAdmin;
+import io.murmuration.StateComparison;
 import io.murmuration.Status;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.SnapshotsMessage;
@@ -12,6 +16,7 @@ import io.murmuration.actor.StatusReplies;
 import io.murmuration.actor.status.Explainer;
 import io.murmuration.machine.Changed;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,8 +24,9 @@ import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** A simulated node's {@link Replica}, without streams. Not thread-safe. */
-final class SimGroupReplica extends SimGroupClient implements Replica<Object> {
+/** A simulated node's {@link Replica}, without streams and most admin requests. Not thread-safe. */
+@SuppressWarnings("deprecation") // Replica still declares the methods of ReplicaAdmin
+final class SimGroupReplica extends SimGroupClient implements Replica<Object>, ReplicaAdmin {
     SimGroupReplica(SimNode node, SimApiGateway gateway) {
         super(node, gateway, List::of);
     }
@@ -103,7 +109,42 @@ final class SimGroupReplica extends SimGroupClient implements Replica<Object> {
         gateway.toGroup(new GroupMessage.Reseed());
     }
 
+    @Override
+    public ReplicaAdmin admin() {
+        return this;
+    }
+
+    @Override
+    public CompletionStage<Long> snapshot(Duration timeout) {
+        throw notSimulated();
+    }
+
+    @Override
+    public CompletionStage<Backup> backup(Duration timeout) {
+        throw notSimulated();
+    }
+
+    @Override
+    public void backupStored(Instant taken) {
+        throw notSimulated();
+    }
+
+    @Override
+    public CompletionStage<StateComparison> verify(Duration timeout) {
+        throw notSimulated();
+    }
+
+    @Override
+    public PendingWork pendingWork() {
+        throw notSimulated();
+    }
+
+    @Override
+    public CompletionStage<Void> deleteGroup(Duration timeout) {
+        throw notSimulated();
+    }
+
     private static UnsupportedOperationException notSimulated() {
-        return new UnsupportedOperationException("The simulator has no streams.");
+        return new UnsupportedOperationException("A simulated replica does not support this call.");
     }
 }

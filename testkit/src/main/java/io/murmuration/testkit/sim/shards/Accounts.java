@@ -4,6 +4,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.Workload;
 import io.murmuration.testkit.sim.node.SimRandom;
@@ -62,7 +63,12 @@ public final class Accounts implements Workload {
 
     /** {@return the service} */
     public ShardedGroup<Ledger> service() {
-        return ShardedGroup.of("bank", machine(backlog), BankCommand.class, BankCommand::account, shards, replicas)
+        return ShardedGroup.of(
+                        "bank",
+                        machine(backlog),
+                        BankCommand.class,
+                        BankCommand::account,
+                        ShardSettings.ofShards(shards).withReplicationFactor(replicas))
                 .routing(Balance.class, Balance::account);
     }
 

@@ -152,7 +152,7 @@ final class Incidents {
             Replica<?> replica =
                     simulation.processOf(leader).groups().replica(leader.group().name());
             if (replica != null) {
-                var unused = replica.members().set(voters, requestTimeout);
+                var unused = replica.admin().members().set(voters, requestTimeout);
             }
         } else {
             drain(process);
@@ -366,7 +366,7 @@ final class Incidents {
             return;
         }
         var unused = replica.readIndexed(state -> true, requestTimeout).thenAccept(read -> {
-            replica.requestSnapshot();
+            replica.admin().requestSnapshot();
             when(() -> covers(operator.backup(node), read.index()), 10, () -> {
                 files.put(shard, Objects.requireNonNull(operator.backup(node)));
                 download(shard + 1, files, done);

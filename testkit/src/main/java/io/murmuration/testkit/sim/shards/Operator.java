@@ -215,6 +215,7 @@ final class Operator {
         note("reseeds " + node.label());
         Objects.requireNonNull(
                         simulation.processOf(node).groups().replica(node.group().name()))
+                .admin()
                 .reseed();
     }
 

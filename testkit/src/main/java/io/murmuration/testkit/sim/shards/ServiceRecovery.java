@@ -231,7 +231,7 @@ final class ServiceRecovery {
                 .findFirst()
                 .ifPresent(peer -> {
                     simulation.checker().replaces(simulation.process(peer.node()));
-                    var unused = replica.members().replace(peer.node(), Duration.ofNanos(2 * timeout));
+                    var unused = replica.admin().members().replace(peer.node(), Duration.ofNanos(2 * timeout));
                 });
     }
 

@@ -1,6 +1,5 @@
 package io.murmuration.testkit.sim.shards;
 
-import io.murmuration.CommandEncoder;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.sharding.node.ClusterView;
 import io.murmuration.sharding.node.NodeContext;
@@ -80,8 +79,7 @@ final class SimProcess implements ClusterView {
                 NOPLogger.NOP_LOGGER,
                 () -> false,
                 new CompletableFuture<>());
-        CommandEncoder encoder = started.encoder();
-        service = RoutedService.start(context, simulation.service(), true, shards -> encoder);
+        service = RoutedService.start(context, simulation.service(), true, shards -> {});
     }
 
     void crash(int keptRecords) {

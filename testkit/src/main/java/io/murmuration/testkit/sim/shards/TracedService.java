@@ -9,6 +9,7 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,8 +68,8 @@ final class TracedService {
                         traced.machine(),
                         Object.class,
                         traced::keyOf,
-                        application.shards(),
-                        application.replicationFactor())
+                        ShardSettings.ofShards(application.shards())
+                                .withReplicationFactor(application.replicationFactor()))
                 .routing(Look.class, look -> traced.keys[look.shard()])
                 .delivering(application.delivery());
         for (Class<?> effect : traced.ownEffects()) {

@@ -20,6 +20,7 @@ import io.murmuration.examples.bank.ledger.TransferState.Stage;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
 import java.util.Objects;
@@ -55,7 +56,12 @@ public record ShardLedger(Ledger ledger, Transfers transfers) {
      * @return the definition
      */
     public static ShardedGroup<ShardLedger> service(int shards) {
-        return ShardedGroup.of("bank", machine(), ShardCommand.class, ShardCommand::account, shards, REPLICAS)
+        return ShardedGroup.of(
+                        "bank",
+                        machine(),
+                        ShardCommand.class,
+                        ShardCommand::account,
+                        ShardSettings.ofShards(shards).withReplicationFactor(REPLICAS))
                 .routing(ShardQuery.OfAccount.class, ShardQuery.OfAccount::account)
                 // With the default, a transfer could wait for 30 s after its payee's shard is back.
                 .delivering(DeliverySettings.DEFAULT.withBackoff(Duration.ofMillis(100), Duration.ofSeconds(3)));

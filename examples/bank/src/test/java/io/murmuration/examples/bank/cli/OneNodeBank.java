@@ -9,6 +9,7 @@ import io.murmuration.examples.bank.http.PageRoutes;
 import io.murmuration.examples.bank.ledger.ShardCommand;
 import io.murmuration.examples.bank.ledger.ShardLedger;
 import io.murmuration.examples.bank.ledger.ShardQuery;
+import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.testkit.jvm.FreePorts;
@@ -29,9 +30,13 @@ final class OneNodeBank implements AutoCloseable {
 
     OneNodeBank(Path dir) {
         node = startNode(dir);
-        service = node.start(
-                ShardedGroup.of("bank", ShardLedger.machine(), ShardCommand.class, ShardCommand::account, 4, 1)
-                        .routing(ShardQuery.OfAccount.class, ShardQuery.OfAccount::account));
+        service = node.start(ShardedGroup.of(
+                        "bank",
+                        ShardLedger.machine(),
+                        ShardCommand.class,
+                        ShardCommand::account,
+                        ShardSettings.ofShards(4).withReplicationFactor(1))
+                .routing(ShardQuery.OfAccount.class, ShardQuery.OfAccount::account));
         OriginGuard guard = new OriginGuard("127.0.0.1", List.of());
         PageRoutes page = new PageRoutes(ConsoleRoutes.of(node).group("bank-placement"), null, 0);
         server = join(BankServer.bindSharded(node.system(), service, "127.0.0.1", 0, () -> 0, guard, page));

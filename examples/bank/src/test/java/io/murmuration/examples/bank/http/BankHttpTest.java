@@ -67,7 +67,7 @@ class BankHttpTest {
             server.stop().toCompletableFuture().get(10, TimeUnit.SECONDS);
         }
         bank = new FakeReplica();
-        server = BankServer.bind(system, bank, "127.0.0.1", 0, () -> 4711)
+        server = BankServer.bind(system, bank.replica(), "127.0.0.1", 0, () -> 4711)
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS);
     }

@@ -71,11 +71,11 @@ class BankServerTest {
 
     @Test
     void aBodyThatDoesNotArriveInTimeIsAnsweredWith408() throws Exception {
-        EventStream events = new EventStream(bank, () -> 0);
+        EventStream events = new EventStream(bank.replica(), () -> 0);
         ServerBinding binding = Http.get(system)
                 .newServerAt("127.0.0.1", 0)
                 .withSettings(BankServer.settings(system))
-                .bind(new BankRoutes(bank, events, Duration.ofMillis(100)).route())
+                .bind(new BankRoutes(bank.replica(), events, Duration.ofMillis(100)).route())
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS);
         try (Socket socket = new Socket(
@@ -93,7 +93,7 @@ class BankServerTest {
 
     @Test
     void eventStreamContinuesWhileTheMachineIsStalled() throws Exception {
-        BankServer server = BankServer.bind(system, bank, "127.0.0.1", 0, () -> 0)
+        BankServer server = BankServer.bind(system, bank.replica(), "127.0.0.1", 0, () -> 0)
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS);
         bank.getStuck();

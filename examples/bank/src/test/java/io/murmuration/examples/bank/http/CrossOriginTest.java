@@ -33,7 +33,14 @@ class CrossOriginTest {
                                 "pekko.actor.provider = local, pekko.loglevel = OFF, pekko.stdout-loglevel = OFF")
                         .withFallback(ConfigFactory.load()));
         OriginGuard guard = new OriginGuard("bank.internal", List.of("HTTPS://Bank.example:443/"));
-        port = BankServer.bind(system, new FakeReplica(), "127.0.0.1", 0, () -> 0, guard, PageRoutes.withoutConsole())
+        port = BankServer.bind(
+                        system,
+                        new FakeReplica().replica(),
+                        "127.0.0.1",
+                        0,
+                        () -> 0,
+                        guard,
+                        PageRoutes.withoutConsole())
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS)
                 .address()

@@ -48,7 +48,7 @@ class OversizedBodyTest {
                 ConfigFactory.parseString(
                                 "pekko.actor.provider = local, pekko.loglevel = OFF, pekko.stdout-loglevel = OFF")
                         .withFallback(ConfigFactory.load()));
-        port = BankServer.bind(system, new FakeReplica(), "127.0.0.1", 0, () -> 0)
+        port = BankServer.bind(system, new FakeReplica().replica(), "127.0.0.1", 0, () -> 0)
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS)
                 .address()

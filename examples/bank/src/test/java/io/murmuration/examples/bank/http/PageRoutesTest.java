@@ -103,7 +103,7 @@ class PageRoutesTest {
 
     private int bind(int port, PageRoutes page) throws Exception {
         OriginGuard guard = new OriginGuard("127.0.0.1", List.of());
-        return BankServer.bind(system, new FakeReplica(), "127.0.0.1", port, () -> 0, guard, page)
+        return BankServer.bind(system, new FakeReplica().replica(), "127.0.0.1", port, () -> 0, guard, page)
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS)
                 .address()
