@@ -163,6 +163,9 @@ final class LogTail {
         if (gone >= recent.size() - gone) {
             forgetRecent(0, (int) gone);
         }
+        if (index >= last.index()) {
+            cached = List.of(); // An idle group would keep its last batch, outside the memory budget.
+        }
     }
 
     private void forgetOld() {

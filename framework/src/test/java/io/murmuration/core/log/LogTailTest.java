@@ -95,6 +95,18 @@ class LogTailTest {
     }
 
     @Test
+    void releasesTheLastSliceOnceAllIsApplied() {
+        LogTail tail = Logs.tail(EntryId.NONE, List.of());
+        append(tail, 1 << 10);
+        long last = tail.lastIndex();
+        List<Entry> sent = tail.slice(last, last, Long.MAX_VALUE);
+
+        tail.applied(last);
+
+        assertThat(tail.slice(last, last, Long.MAX_VALUE)).isEqualTo(sent).isNotSameAs(sent);
+    }
+
+    @Test
     void aLogThatKeepsItsLengthTakesNoMoreMemory() {
         LogTail tail = Logs.tail(EntryId.NONE, List.of());
         append(tail, 8 << 20);
