@@ -66,7 +66,7 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
     record ConfirmRead(String gateway, UUID gatewayId, long id, long index, long term) implements Local {}
 
     /**
-     * Log's reply to {@link LogMessage.Pulse}.
+     * Log's reply to {@link LogMessage.HealthProbe}.
      *
      * @param last the last entry of the log
      * @param commit the commit index
@@ -87,7 +87,7 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
     record Retire() implements Local {}
 
     /**
-     * Machine's reply to {@link MachineMessage.Pulse}.
+     * Machine's reply to {@link MachineMessage.HealthProbe}.
      *
      * @param applied the last applied index
      */

@@ -81,7 +81,7 @@ public sealed interface LogMessage
      */
     record TransferStep(long term, HandOverStep step) implements Local {}
 
-    /** A health probe. Answered with {@link ElectionMessage.LogPulse}. */
+    /** A health probe. Answered with {@link ElectionMessage.LogHealth}. */
     record HealthProbe() implements Local {}
 
     /** From Log to itself, after the messages that were waiting when a batch began: send the batch. */
@@ -152,7 +152,7 @@ public sealed interface LogMessage
      */
     record DeletedAt(long index) implements Local {}
 
-    /** From Machine: send {@link MachineMessage.LeaderAnnouncement} now and at every change. */
+    /** From Machine: send {@link MachineMessage.Leads} now and at every change. */
     record FollowLeadership() implements Local {}
 
     /**

@@ -34,7 +34,7 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
         }
     }
 
-    /** A health probe. Answered with {@link ElectionMessage.MachinePulse}. */
+    /** A health probe. Answered with {@link ElectionMessage.MachineHealth}. */
     record HealthProbe() implements Local {}
 
     /**

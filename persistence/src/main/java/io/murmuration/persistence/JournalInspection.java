@@ -1,5 +1,6 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
 import io.murmuration.persistence.disk.FolderInUseException;

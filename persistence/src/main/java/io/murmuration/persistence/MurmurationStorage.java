@@ -2,6 +2,7 @@ package io.murmuration.persistence;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.LocalDisk;
 import io.murmuration.persistence.journal.JournalSettings;

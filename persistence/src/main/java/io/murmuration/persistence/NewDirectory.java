@@ -1,5 +1,8 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.directory.DataDirectory;
+import io.murmuration.persistence.directory.Identity;
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;

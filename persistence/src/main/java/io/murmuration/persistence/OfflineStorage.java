@@ -1,6 +1,7 @@
 package io.murmuration.persistence;
 
 import io.murmuration.persistence.JournalInspection.Event;
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
 import io.murmuration.persistence.disk.LocalDisk;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An event is: u8 format, i64 timestamp, writer, manifest of the event adapter, metadata if there is any, serializer
  * id and manifest of the payload, and the payload up to the end. Tags are not stored. Thread-safe.
  */
-public final class ReprCodec {
+final class ReprCodec {
 
     private static final byte FORMAT = 1;
     private static final int FIXED_BYTES = 2 + Long.BYTES + 4 * Integer.BYTES;
@@ -78,7 +78,7 @@ public final class ReprCodec {
      * @param metadata what the persistent actor attached, or null
      * @param payload the event
      */
-    public record Parts(
+    record Parts(
             long timestamp,
             String writer,
             String adapter,
@@ -103,7 +103,7 @@ public final class ReprCodec {
     }
 
     /** Parses an event's fields and copies them out of the buffer. */
-    public static Parts parts(String persistenceId, long sequenceNr, ByteBuffer event) {
+    static Parts parts(String persistenceId, long sequenceNr, ByteBuffer event) {
         try {
             return readParts(persistenceId, sequenceNr, event);
         } catch (BufferUnderflowException e) {

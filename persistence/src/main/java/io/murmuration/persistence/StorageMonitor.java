@@ -1,5 +1,6 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.journal.Journal;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

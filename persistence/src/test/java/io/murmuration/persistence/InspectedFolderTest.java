@@ -3,6 +3,7 @@ package io.murmuration.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.disk.LocalDisk;
 import io.murmuration.persistence.journal.JournalFixture;
 import java.io.IOException;

@@ -18,6 +18,8 @@ import io.murmuration.persistence.JournalInspection.Lost;
 import io.murmuration.persistence.JournalInspection.SegmentFile;
 import io.murmuration.persistence.JournalInspection.Stream;
 import io.murmuration.persistence.JournalInspection.Use;
+import io.murmuration.persistence.directory.Identity;
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.journal.AtomicAppend;
 import io.murmuration.persistence.journal.EventBytes;
 import io.murmuration.persistence.journal.JournalFixture;

@@ -2,6 +2,7 @@ package io.murmuration.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.LocalDisk;
 import io.murmuration.persistence.journal.AtomicAppend;

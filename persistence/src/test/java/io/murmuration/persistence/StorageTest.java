@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.FolderInUseException;
 import io.murmuration.persistence.disk.LocalDisk;

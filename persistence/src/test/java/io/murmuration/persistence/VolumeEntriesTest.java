@@ -3,6 +3,8 @@ package io.murmuration.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.persistence.directory.Identity;
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.disk.LocalDisk;
 import io.murmuration.persistence.journal.JournalFixture;
 import io.murmuration.persistence.journal.SegmentId;

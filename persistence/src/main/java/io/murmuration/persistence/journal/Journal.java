@@ -1,10 +1,10 @@
 package io.murmuration.persistence.journal;
 
 import io.murmuration.persistence.DamagedJournalException;
-import io.murmuration.persistence.DiskSpace;
 import io.murmuration.persistence.StorageException;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
+import io.murmuration.persistence.disk.DiskSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.murmuration.persistence.journal;
 
 import io.murmuration.persistence.DamagedJournalException;
-import io.murmuration.persistence.VolumeEntries;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
+import io.murmuration.persistence.disk.VolumeEntries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

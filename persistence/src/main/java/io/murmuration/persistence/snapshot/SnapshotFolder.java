@@ -1,9 +1,9 @@
 package io.murmuration.persistence.snapshot;
 
 import io.murmuration.persistence.StorageException;
-import io.murmuration.persistence.VolumeEntries;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
+import io.murmuration.persistence.disk.VolumeEntries;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmuration.persistence.DamagedJournalException;
 import io.murmuration.persistence.DiskImage.Outage;
 import io.murmuration.persistence.FaultyDisk;
-import io.murmuration.persistence.Storage;
+import io.murmuration.persistence.directory.Storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

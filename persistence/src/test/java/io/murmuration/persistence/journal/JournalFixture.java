@@ -1,7 +1,7 @@
 package io.murmuration.persistence.journal;
 
 import io.murmuration.persistence.FaultyDisk;
-import io.murmuration.persistence.Storage;
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.disk.Disk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.murmuration.persistence.journal;
 
 import io.murmuration.persistence.DiskImage;
 import io.murmuration.persistence.FaultyDisk;
-import io.murmuration.persistence.Storage;
 import io.murmuration.persistence.StorageException;
+import io.murmuration.persistence.directory.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

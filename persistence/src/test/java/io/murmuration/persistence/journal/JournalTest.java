@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmuration.persistence.DiskImage.Outage;
 import io.murmuration.persistence.FaultyDisk;
 import io.murmuration.persistence.GatedDisk;
-import io.murmuration.persistence.Storage;
+import io.murmuration.persistence.directory.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

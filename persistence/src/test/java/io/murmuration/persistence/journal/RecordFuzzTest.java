@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.murmuration.persistence.DamagedJournalException;
+import io.murmuration.persistence.EventEnvelopes;
 import io.murmuration.persistence.FaultyDisk;
-import io.murmuration.persistence.Identity;
 import io.murmuration.persistence.Inspections;
 import io.murmuration.persistence.JournalInspection;
-import io.murmuration.persistence.ReprCodec;
-import io.murmuration.persistence.Storage;
 import io.murmuration.persistence.StorageException;
+import io.murmuration.persistence.directory.Identity;
+import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.snapshot.SnapshotFile;
 import io.murmuration.persistence.snapshot.SnapshotRecord;
 import io.murmuration.persistence.snapshot.SnapshotState;
@@ -72,16 +72,13 @@ final class RecordFuzzTest {
         Checkpoint.putName(event.put((byte) 1).putInt(3), new byte[] {'m'});
         Checkpoint.putName(event, new byte[] {1, 2});
         Checkpoint.putName(event.putInt(4), new byte[] {'p'});
-        assertThat(ReprCodec.parts("a", 1, ByteBuffer.wrap(event.array()))
-                        .payload()
-                        .manifest())
-                .isEqualTo("p");
+        assertThat(EventEnvelopes.manifest(ByteBuffer.wrap(event.array()))).isEqualTo("p");
 
         for (int i = 0; i < 5_000; i++) {
             byte[] bytes = event.array().clone();
             damage(bytes, 0, bytes.length);
 
-            check(StorageException.class, 4 << 20, () -> ReprCodec.parts("a", 1, ByteBuffer.wrap(bytes)));
+            check(StorageException.class, 4 << 20, () -> EventEnvelopes.manifest(ByteBuffer.wrap(bytes)));
         }
         requireBothOutcomes();
     }

@@ -3,7 +3,7 @@ package io.murmuration.persistence.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.persistence.FaultyDisk;
-import io.murmuration.persistence.Storage;
+import io.murmuration.persistence.directory.Storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,5 @@
-package io.murmuration.persistence;
+package io.murmuration.persistence.disk;
 
-import io.murmuration.persistence.disk.Disk;
-import io.murmuration.persistence.disk.DiskIo;
 import io.murmuration.persistence.journal.SegmentId;
 import io.murmuration.persistence.snapshot.SnapshotFolder;
 import java.io.IOException;

@@ -1,6 +1,8 @@
-package io.murmuration.persistence;
+package io.murmuration.persistence.directory;
 
+import io.murmuration.persistence.StorageException;
 import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.disk.VolumeEntries;
 import io.murmuration.persistence.journal.JournalFiles;
 import io.murmuration.persistence.snapshot.SnapshotFolder;
 import java.io.IOException;
@@ -12,13 +14,13 @@ import java.util.List;
  * The rules by which a node and the offline commands judge a data directory. The directory and each of its
  * subdirectories may be a mount point or a link, and {@linkplain VolumeEntries the volume's entries} never count.
  */
-final class DataDirectory {
-    static final List<String> SUBFOLDERS = List.of(Storage.JOURNAL_FOLDER, Storage.SNAPSHOT_FOLDER);
+public final class DataDirectory {
+    public static final List<String> SUBFOLDERS = List.of(Storage.JOURNAL_FOLDER, Storage.SNAPSHOT_FOLDER);
 
     private DataDirectory() {}
 
     /** Lists the relative paths that make a directory not empty. What an interrupted first start leaves does not. */
-    static List<String> contents(Disk disk, Path folder) throws IOException {
+    public static List<String> contents(Disk disk, Path folder) throws IOException {
         List<String> names = new ArrayList<>(list(disk, folder));
         names.removeAll(List.of(Storage.LOCK_FILE, Identity.UNFINISHED_FILE));
         Path journal = folder.resolve(Storage.JOURNAL_FOLDER);
@@ -34,7 +36,7 @@ final class DataDirectory {
     }
 
     /** Lists the segments and snapshots, finished or not. No other file in the subdirectories may be deleted. */
-    static List<Path> dataFiles(Disk disk, Path folder) throws IOException {
+    public static List<Path> dataFiles(Disk disk, Path folder) throws IOException {
         List<Path> files = new ArrayList<>();
         Path journal = folder.resolve(Storage.JOURNAL_FOLDER);
         if (disk.isFolder(journal)) {
@@ -51,7 +53,7 @@ final class DataDirectory {
     }
 
     /** Throws if a restore has begun to fill the directory, which may therefore hold only a part of the data. */
-    static void refuseInterruptedRestore(Disk disk, Path folder) throws IOException {
+    public static void refuseInterruptedRestore(Disk disk, Path folder) throws IOException {
         if (disk.exists(folder.resolve(Storage.INCOMPLETE_FILE))) {
             throw new StorageException("The data directory " + folder + " holds a restore that was interrupted. Run"
                     + " murmuration restore again with this directory.");

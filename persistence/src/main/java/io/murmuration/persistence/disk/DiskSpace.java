@@ -1,6 +1,6 @@
-package io.murmuration.persistence;
+package io.murmuration.persistence.disk;
 
-import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.StorageException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;

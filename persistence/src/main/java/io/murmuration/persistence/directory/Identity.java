@@ -1,5 +1,6 @@
-package io.murmuration.persistence;
+package io.murmuration.persistence.directory;
 
+import io.murmuration.persistence.DamagedJournalException;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
 import io.murmuration.persistence.journal.SegmentId;
@@ -26,7 +27,7 @@ public record Identity(String node, UUID journal) {
     /** The name of the file in a data directory. */
     public static final String FILE = "node.id";
 
-    static final String UNFINISHED_FILE = FILE + SegmentId.UNFINISHED_SUFFIX;
+    public static final String UNFINISHED_FILE = FILE + SegmentId.UNFINISHED_SUFFIX;
     private static final String TITLE = "murmuration data folder, format 1";
     private static final int BYTES_MAX = 4096;
 

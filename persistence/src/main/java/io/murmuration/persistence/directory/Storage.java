@@ -1,7 +1,10 @@
-package io.murmuration.persistence;
+package io.murmuration.persistence.directory;
 
+import io.murmuration.persistence.DamagedJournalException;
+import io.murmuration.persistence.StorageException;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
+import io.murmuration.persistence.disk.DiskSpace;
 import io.murmuration.persistence.disk.FolderInUseException;
 import io.murmuration.persistence.journal.Journal;
 import io.murmuration.persistence.journal.JournalFiles;
@@ -25,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Storage implements AutoCloseable {
 
-    static final String LOCK_FILE = "lock";
-    static final String JOURNAL_FOLDER = "journal";
-    static final String SNAPSHOT_FOLDER = "snapshots";
+    public static final String LOCK_FILE = "lock";
+    public static final String JOURNAL_FOLDER = "journal";
+    public static final String SNAPSHOT_FOLDER = "snapshots";
     /** Exists while a tool fills a new directory, so that no node starts on a part of the data. */
-    static final String INCOMPLETE_FILE = "restore.incomplete";
+    public static final String INCOMPLETE_FILE = "restore.incomplete";
     /**
      * The limit for the URL-encoded node name, which shares file names with a group name. A non-ASCII letter takes six
      * characters or more.
@@ -81,7 +84,7 @@ public final class Storage implements AutoCloseable {
         }
     }
 
-    static Storage openLocked(Disk disk, Path folder, String node, JournalSettings settings, Closeable lock)
+    public static Storage openLocked(Disk disk, Path folder, String node, JournalSettings settings, Closeable lock)
             throws IOException {
         Identity known = Identity.read(disk, folder);
         if (known != null && !known.node().equals(node)) {
@@ -120,7 +123,7 @@ public final class Storage implements AutoCloseable {
     }
 
     /** Throws if the directory has lost its journal or its {@code node.id}. */
-    static void refuseIncomplete(
+    public static void refuseIncomplete(
             Disk disk, Path folder, Path journalFolder, JournalFiles files, @Nullable Identity known)
             throws IOException {
         if (known != null && files.numbers().isEmpty()) {
@@ -136,7 +139,7 @@ public final class Storage implements AutoCloseable {
     }
 
     /** Fsyncs the parent even if the directory exists, because an earlier start may have crashed before doing so. */
-    static void createIfMissing(Disk disk, Path folder) throws IOException {
+    public static void createIfMissing(Disk disk, Path folder) throws IOException {
         Path parent = folder.getParent();
         if (disk.isFolder(folder)) {
             if (parent != null) {
@@ -156,7 +159,7 @@ public final class Storage implements AutoCloseable {
         disk.forceFolder(parent);
     }
 
-    static void requireName(String node) {
+    public static void requireName(String node) {
         if (node.isBlank()
                 || URLEncoder.encode(node, StandardCharsets.UTF_8).length() > NODE_NAME_LENGTH_MAX
                 || node.chars().anyMatch(Character::isISOControl)) {
@@ -167,12 +170,10 @@ public final class Storage implements AutoCloseable {
         }
     }
 
-    /** {@return the journal} */
     public Journal journal() {
         return journal;
     }
 
-    /** {@return the snapshot files} */
     public SnapshotFolder snapshots() {
         return snapshots;
     }
