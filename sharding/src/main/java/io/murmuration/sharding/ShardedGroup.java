@@ -104,6 +104,7 @@ public final class ShardedGroup<S> {
      * @deprecated Use the method that takes {@link ShardSettings}.
      */
     @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency
     public static <S, C> ShardedGroup<S> of(
             String name,
             StateMachine<S> machine,
