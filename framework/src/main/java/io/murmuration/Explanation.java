@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  * @param findings the problems, most severe first; empty if the group is healthy
  * @since 0.1.0
  */
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency
 public record Explanation(String group, String node, String summary, List<Finding> findings) {
     /** Copies the list. */
     public Explanation {

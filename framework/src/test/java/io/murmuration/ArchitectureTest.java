@@ -42,7 +42,7 @@ final class ArchitectureTest {
 
     /** Classes that keep a name from the release in {@code actor}, above the packages that implement them. */
     private static final DescribedPredicate<HasName> RELEASED_NAMES = HasName.Predicates.nameMatching(
-            Pattern.quote(ACTOR) + "\\.(Folds|Loops|Node|StoredForms|UserCodec|\\w+Serializer)(\\$.*)?");
+            Pattern.quote(ACTOR) + "\\.(Folds|Loops|Node|StoredForms|UserCodec|codec\\..+|\\w+Serializer)(\\$.*)?");
 
     /** This module's main classes, wherever the build puts them: no tests, and not the journal that it depends on. */
     static final class MainClasses implements ImportOption {

@@ -141,6 +141,7 @@ public final class NodeConfig {
         return Stream.of(
                         "murmuration",
                         "murmuration.links",
+                        "murmuration.batching",
                         "murmuration.metrics",
                         "murmuration.admin",
                         "murmuration.sharding",

@@ -22,38 +22,20 @@ public sealed interface LogMessage
      * Stop acknowledging anything below this term, and reply with {@link ElectionMessage.Fenced} (F1, F3). The term and
      * vote are already durable. A term that equals the fence only requests the log's position again.
      *
-     * @param term the term
      * @param attempt Election's count of fence requests, repeated in the reply
      */
     record Fence(long term, long attempt) implements Local {}
 
-    /**
-     * Election has won this term. Ignored unless the term equals the fence.
-     *
-     * @param term the term to lead
-     */
+    /** Election has won this term. Ignored unless the term equals the fence. */
     record Lead(long term) implements Local {}
 
-    /**
-     * Election has learned a term's leader, so Log can refuse proposals with a hint.
-     *
-     * @param term the term
-     * @param leader the leader's name
-     */
+    /** Election has learned a term's leader, so Log can refuse proposals with a hint. */
     record Follow(long term, String leader) implements Local {}
 
-    /**
-     * Stop leading this term, for example because a majority no longer answers. The fence stays.
-     *
-     * @param term the term that this node led
-     */
+    /** Stop leading this term, for example because a majority no longer answers. The fence stays. */
     record Resign(long term) implements Local {}
 
-    /**
-     * The group has become quiescent or active. While it is quiescent, followers need no reminders.
-     *
-     * @param quiescent whether the group is quiescent
-     */
+    /** The group has become quiescent or active. While it is quiescent, followers need no reminders. */
     record Quiesce(boolean quiescent) implements Local {}
 
     /**
@@ -73,12 +55,7 @@ public sealed interface LogMessage
     /** A refusal that the Machine cannot send, because it has forgotten the session's Gateway. */
     record Unaddressed(long session, Outcome outcome) implements Local {}
 
-    /**
-     * A step of a leadership transfer, from Election.
-     *
-     * @param term the term that this node leads
-     * @param step the step
-     */
+    /** A step of a leadership transfer, from Election. */
     record TransferStep(long term, HandOverStep step) implements Local {}
 
     /** A health probe. Answered with {@link ElectionMessage.LogHealth}. */
@@ -87,45 +64,23 @@ public sealed interface LogMessage
     /** From Log to itself, after the messages that were waiting when a batch began: send the batch. */
     record Flush() implements Local {}
 
-    /**
-     * A node has reported its incarnation, which is durable there.
-     *
-     * @param peer the node and its incarnation
-     */
+    /** A node has reported its incarnation, which is durable there. */
     record Met(Peer peer) implements Local {}
 
-    /**
-     * A node has reported that it belongs to another group of the same name.
-     *
-     * @param node the node's name
-     * @param group the other group's id
-     */
+    /** A node has reported that it belongs to another group of the same name. */
     record ForeignNode(String node, UUID group) implements Local {}
 
     /** The core's timer has fired. */
     record Wake() implements Local {}
 
-    /**
-     * Requests Log's part of the status.
-     *
-     * @param replyTo receives a {@link StatusPart.OfLog}
-     */
+    /** Requests Log's part of the status. */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}
 
-    /**
-     * A node that is not a known member has sent a message. If this Log leads, it replies with the configuration.
-     *
-     * @param peer that node
-     */
+    /** A node that is not a known member has sent a message. If this Log leads, it replies with the configuration. */
     record Describe(Peer peer) implements Local {}
 
-    /**
-     * A leader of this group does not list this node as a member.
-     *
-     * @param from the leader
-     * @param message what the leader has committed
-     */
-    record Described(Peer from, FoundingRpc.LeaderAnnouncement message) implements Local {}
+    /** A leader of this group does not list this node as a member. */
+    record Described(Peer from, FoundingRpc.Leads message) implements Local {}
 
     /**
      * What the status is to say about other nodes.
@@ -134,22 +89,13 @@ public sealed interface LogMessage
      */
     record Notices(PeerNotices notices) implements Local {}
 
-    /**
-     * The replica must halt unless its log reaches an index.
-     *
-     * @param index that index
-     * @param halt the reason
-     */
+    /** The replica must halt unless its log reaches an index. */
     record HaltBelow(long index, Halt halt) implements Local {}
 
     /** The replica is about to stop: write the commit index. Answered with {@link GroupMessage.CommitNoted}. */
     record NoteCommit() implements Local {}
 
-    /**
-     * A member reports the deletion of the group.
-     *
-     * @param index the index of the deletion
-     */
+    /** A member reports the deletion of the group. */
     record DeletedAt(long index) implements Local {}
 
     /** From Machine: send {@link MachineMessage.Leads} now and at every change. */
@@ -158,7 +104,6 @@ public sealed interface LogMessage
     /**
      * From Machine: append these entries. Ignored unless this node still leads the term.
      *
-     * @param term the term
      * @param payloads ticks, completions of effects, or a retention
      */
     record Append(long term, List<Payload> payloads) implements Local {}

@@ -40,8 +40,6 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
     /**
      * Replaces the state, because Log has installed a snapshot or the Machine had no state. Answered with
      * {@link LogMessage.MachineReady}.
-     *
-     * @param image the decoded snapshot
      */
     record Restore(Image<?> image) implements Local {}
 
@@ -56,11 +54,7 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
      */
     record Read(long index, Reader reader) implements Local {}
 
-    /**
-     * From a background thread: a state has been hashed.
-     *
-     * @param result the job's result
-     */
+    /** From a background thread: a state has been hashed. */
     record Hashed(HashJob.Result result) implements Local {}
 
     /**
@@ -70,11 +64,7 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
      */
     record Watch(Question question) implements Local {}
 
-    /**
-     * Removes a watcher.
-     *
-     * @param watcher the watcher
-     */
+    /** Removes a watcher. */
     record Unwatch(Watcher watcher) implements Local {}
 
     /** Reads a state. The reader handles a failure of the application's function, which never fails the Machine. */
@@ -84,16 +74,11 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
          * Reads the state.
          *
          * @param state the immutable state
-         * @param applied the index of the state
          */
         void read(Object state, long applied);
     }
 
-    /**
-     * Requests Machine's part of the status.
-     *
-     * @param replyTo receives a {@link StatusPart.OfMachine}
-     */
+    /** Requests Machine's part of the status. */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}
 
     /** The messages of the tasks that only a leader's Machine has. */
@@ -106,25 +91,15 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
      */
     record Leads(long term) implements ForLeader {}
 
-    /**
-     * From Log: fold entries on a copy of the state. Answered with {@link LogMessage.DryRunEnded}.
-     *
-     * @param request the entries
-     */
+    /** From Log: fold entries on a copy of the state. Answered with {@link LogMessage.DryRunEnded}. */
     record RunDry(DryRun request) implements ForLeader {}
 
-    /**
-     * From a background thread: the state has been copied for dry runs.
-     *
-     * @param copy the copy
-     */
+    /** From a background thread: the state has been copied for dry runs. */
     record Copied(DryRunCopy copy) implements ForLeader {}
 
     /**
      * From Log: entries of a {@link LogMessage.Append} were not queued.
      *
-     * @param term the term of the request
-     * @param payloads the entries
      * @param why the reason, as a clause
      */
     record NotAppended(long term, List<Payload> payloads, String why) implements ForLeader {}
@@ -132,7 +107,6 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
     /**
      * An effect's handler has succeeded.
      *
-     * @param attempt the attempt's id
      * @param result the command that it returned, or null
      */
     record Delivered(long attempt, @Nullable Encoded result) implements ForLeader {}
@@ -140,7 +114,6 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
     /**
      * An effect's handler has failed.
      *
-     * @param attempt the attempt's id
      * @param error the failure, as a clause
      * @param cause the exception, or null
      */
@@ -159,9 +132,7 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
     /**
      * The timers and effects of a Machine.
      *
-     * @param index its applied index
      * @param elapsedMillis the elapsed log time that an entry would have now
-     * @param wallClockMillis this node's clock
      * @param failing the effects whose last attempt on this node has failed
      */
     record Pending(

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @deprecated Use {@link io.murmuration.Murmuration#codec}.
  */
 @Deprecated(since = "0.2.0")
-public final class UserCodec extends GroupCodec {
+public final class UserCodec extends io.murmuration.actor.codec.GroupCodec {
     private UserCodec(GroupCodec checked) {
         super(checked);
     }

@@ -130,7 +130,6 @@ public final class CodecGoldens {
             case "BootstrapProbe" -> "AreYouEmpty";
             case "GroupExists" -> "Knows";
             case "CreateGroup" -> "Found";
-            case "LeaderAnnouncement" -> "Leads";
             case "ControlReply" -> "Ruled";
             default -> type.getSimpleName();
         };

@@ -38,7 +38,6 @@ public final class GroupDriver implements Bootstrap.Port {
     /**
      * The settings of the replica.
      *
-     * @param group the group's name
      * @param electionTimeoutNanos T
      * @param probes whether the replica may send the messages of {@link FeatureLevel#LINEAGE}
      * @param keptHistories the tokens with which an operator has lifted a halt
@@ -216,7 +215,7 @@ public final class GroupDriver implements Bootstrap.Port {
         if (!foreign && (peers == null || !peers.forwards())) {
             reporter.heard(wire.from(), rpc, replica != null);
         }
-        if (running && !foreign && !hasLeader && rpc instanceof FoundingRpc.LeaderAnnouncement leads) {
+        if (running && !foreign && !hasLeader && rpc instanceof FoundingRpc.Leads leads) {
             // This replica was removed, and all members that its log names may have left since.
             reporter.announce(leads.members().bare());
         }

@@ -161,7 +161,7 @@ final class PeerDriver implements PeerPort {
     }
 
     @Override
-    public void described(Peer from, FoundingRpc.LeaderAnnouncement message) {
+    public void described(Peer from, FoundingRpc.Leads message) {
         host.toLog(new LogMessage.Described(from, message));
     }
 

@@ -41,7 +41,7 @@ final class LineageFormat {
                             out.number(message.sequence());
                         },
                         in -> new LogRpc.LineageWanted(in.number(), in.number())),
-                Format.first("fl", FoundingRpc.LeaderAnnouncement.class, LineageFormat::write, LineageFormat::leads),
+                Format.first("fl", FoundingRpc.Leads.class, LineageFormat::write, LineageFormat::leads),
                 Format.first(
                         "fx",
                         FoundingRpc.Forked.class,
@@ -115,16 +115,15 @@ final class LineageFormat {
                         in -> new StoreRecord.Erased(in.uuid(), in.uuid(), in.number())));
     }
 
-    private static void write(BinaryOutput out, FoundingRpc.LeaderAnnouncement message) {
+    private static void write(BinaryOutput out, FoundingRpc.Leads message) {
         out.uuid(message.group());
         ModelFormat.write(out, message.members());
         ModelFormat.write(out, message.commit());
         write(out, message.lineage());
     }
 
-    private static FoundingRpc.LeaderAnnouncement leads(BinaryInput in) {
-        return new FoundingRpc.LeaderAnnouncement(
-                in.uuid(), ModelFormat.members(in), ModelFormat.entryId(in), lineage(in));
+    private static FoundingRpc.Leads leads(BinaryInput in) {
+        return new FoundingRpc.Leads(in.uuid(), ModelFormat.members(in), ModelFormat.entryId(in), lineage(in));
     }
 
     private static void write(BinaryOutput out, Lineage lineage) {

@@ -53,12 +53,9 @@ public final class HaltedReplica {
     /**
      * Halts a replica whose actors are not running.
      *
-     * @param self the replica
      * @param point its journal, which must name a group, and whether it has a state
-     * @param halt the reason
      * @param timeoutNanos T
      * @param port performs the effects
-     * @param now the monotonic clock
      */
     public HaltedReplica(Peer self, StartingPoint point, Halt halt, long timeoutNanos, PeerPort port, long now) {
         Recovered recovered = point.recovered();
@@ -88,8 +85,6 @@ public final class HaltedReplica {
     /**
      * The value for {@code murmuration.keep-history}. It matches only this replica in this conflict, so a setting that
      * is shared between nodes or left in place has no other effect.
-     *
-     * @return the node's name and a checksum
      */
     public String token() {
         return token(self, group, halt instanceof Halt.Duplicate other && isRecovered() ? other.original() : last);
@@ -184,13 +179,11 @@ public final class HaltedReplica {
     /**
      * Handles a message from another node's GroupActor.
      *
-     * @param from the sender
      * @param theirs the sender's group, or null if it has none
-     * @param rpc the message
      */
     public void on(Peer from, @Nullable UUID theirs, FoundingRpc rpc) {
         if (group.equals(theirs) && halt instanceof Halt.Fork own) {
-            if (rpc instanceof FoundingRpc.LeaderAnnouncement) {
+            if (rpc instanceof FoundingRpc.Leads) {
                 continuedBy = from.node();
             } else if (rpc instanceof FoundingRpc.Forked forked
                     && (reports.size() < REPORTS_MAX || reports.containsKey(from.node()))) {
@@ -204,7 +197,6 @@ public final class HaltedReplica {
      * Repeats the report, because it may have been lost or a node may have just started.
      *
      * @param contacts the nodes whose addresses are known; they may be members on the other branch
-     * @param now the monotonic clock
      */
     public void tick(Collection<String> contacts, long now) {
         if (!Deadline.due(reportAt, now)) {

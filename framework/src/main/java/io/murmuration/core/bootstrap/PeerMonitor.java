@@ -79,12 +79,10 @@ public final class PeerMonitor {
     /**
      * Creates a monitor that knows no leader yet.
      *
-     * @param self this replica
      * @param recovered its journal, which must name a group
      * @param timeoutNanos T
      * @param probes false if this node holds {@link FeatureLevel#LINEAGE} back, so that it only answers
      * @param port performs the effects
-     * @param now the monotonic clock
      */
     public PeerMonitor(Peer self, Recovered recovered, long timeoutNanos, boolean probes, PeerPort port, long now) {
         this.self = self;
@@ -104,11 +102,7 @@ public final class PeerMonitor {
         resetProbes(now);
     }
 
-    /**
-     * The configuration in the log has changed.
-     *
-     * @param current the members
-     */
+    /** The configuration in the log has changed. */
     public void membersAre(Members current) {
         members = current;
         emptied.removeIf(peer -> !members.votes(peer));
@@ -118,7 +112,6 @@ public final class PeerMonitor {
     /**
      * The feature level in the log has changed.
      *
-     * @param level the level
      * @param continued the group's predecessors, which a new member learns together with its first level
      */
     public void levelIs(int level, Predecessors continued) {
@@ -130,7 +123,6 @@ public final class PeerMonitor {
      * Election has found or lost a leader.
      *
      * @param known whether there is one
-     * @param now the monotonic clock
      */
     public void leaderKnown(boolean known, long now) {
         if (known != hasLeader) {
@@ -144,23 +136,14 @@ public final class PeerMonitor {
         }
     }
 
-    /**
-     * A replica has sent a message with another group id. Describes this group to it, so that it describes its own.
-     *
-     * @param node the sender
-     * @param now the monotonic clock
-     */
+    /** A replica has sent a message with another group id. Describes this group to it, so that it describes its own. */
     public void heardOtherGroup(String node, long now) {
         if (others.mayReply(node, now)) {
             port.send(node, new FoundingRpc.GroupExists(group, members.bare(), founded));
         }
     }
 
-    /**
-     * Stops reporting that a node belongs to the group that it last named.
-     *
-     * @param node the node
-     */
+    /** Stops reporting that a node belongs to the group that it last named. */
     public void dismiss(String node) {
         others.dismiss(node);
         report();
@@ -169,10 +152,7 @@ public final class PeerMonitor {
     /**
      * Handles a message from another node's GroupActor.
      *
-     * @param from the sender
      * @param theirs the sender's group, or null if it has none
-     * @param rpc the message
-     * @param now the monotonic clock
      */
     public void on(Peer from, @Nullable UUID theirs, FoundingRpc rpc, long now) {
         if (rpc instanceof FoundingRpc.Deleted deleted) {
@@ -220,7 +200,6 @@ public final class PeerMonitor {
      * that it places, so a replica without a leader keeps asking these nodes, and all others in turn.
      *
      * @param nodes their names, or null for a group whose initial members are configured
-     * @param now the monotonic clock
      */
     public void suggested(@Nullable Collection<String> nodes, long now) {
         Set<String> current = nodes == null ? null : new TreeSet<>(nodes);
@@ -234,7 +213,6 @@ public final class PeerMonitor {
      * Expires old reports and sends the probes that are due.
      *
      * @param contacts the nodes whose addresses are known
-     * @param now the monotonic clock
      */
     public void tick(Collection<String> contacts, long now) {
         others.expire(now);
@@ -294,7 +272,7 @@ public final class PeerMonitor {
     }
 
     private void fromOwnGroup(Peer from, FoundingRpc rpc) {
-        if (rpc instanceof FoundingRpc.LeaderAnnouncement leads) {
+        if (rpc instanceof FoundingRpc.Leads leads) {
             port.described(from, leads);
         } else if (rpc instanceof FoundingRpc.Forked forked && members.votes(from) && members.contains(self)) {
             // A learner's or a former member's history cannot become this group's, so it halts no other node. A node
@@ -324,9 +302,9 @@ public final class PeerMonitor {
                     && siblings.size() < SIBLINGS_MAX) {
                 siblings.add(theirs);
             }
-        } else if (rpc instanceof FoundingRpc.LeaderAnnouncement leads && isDuplicateOf(leads.members())) {
+        } else if (rpc instanceof FoundingRpc.Leads leads && isDuplicateOf(leads.members())) {
             port.halt(new Halt.Duplicate(leads.group(), leads.members()));
-        } else if (rpc instanceof FoundingRpc.LeaderAnnouncement leads && siblings.contains(theirs)) {
+        } else if (rpc instanceof FoundingRpc.Leads leads && siblings.contains(theirs)) {
             yieldTo(leads);
         } else if (rpc instanceof FoundingRpc.GroupExists known) {
             boolean halted = from.incarnation().equals(FoundingRpc.HALTED);
@@ -357,7 +335,7 @@ public final class PeerMonitor {
      * otherwise if its log is longer. Each side compares its last index with one that the other has already committed,
      * so they do not both find that they are behind.
      */
-    private void yieldTo(FoundingRpc.LeaderAnnouncement sibling) {
+    private void yieldTo(FoundingRpc.Leads sibling) {
         if (isSole()) {
             long theirs = sibling.commit().index();
             boolean winsTie = sibling.group().compareTo(group) < 0;

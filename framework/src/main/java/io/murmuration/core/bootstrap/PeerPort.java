@@ -8,35 +8,17 @@ import io.murmuration.core.model.PeerNotices;
 /** Performs the effects of a {@link PeerMonitor} or a {@link HaltedReplica}. */
 public interface PeerPort {
 
-    /**
-     * Sends to another node's GroupActor.
-     *
-     * @param node the node
-     * @param rpc the message
-     */
+    /** Sends to another node's GroupActor. */
     void send(String node, FoundingRpc rpc);
 
-    /**
-     * Asks a node whether it holds this group's tombstone.
-     *
-     * @param node the node
-     */
+    /** Asks a node whether it holds this group's tombstone. */
     void askIfDeleted(String node);
 
-    /**
-     * Asks this node's Log, if it leads, to send the configuration to a non-member.
-     *
-     * @param peer that node
-     */
+    /** Asks this node's Log, if it leads, to send the configuration to a non-member. */
     void describe(Peer peer);
 
-    /**
-     * Passes to this node's Log the configuration that a leader of this group sent to it as a non-member.
-     *
-     * @param from the leader
-     * @param message the leader's message
-     */
-    void described(Peer from, FoundingRpc.LeaderAnnouncement message);
+    /** Passes to this node's Log the configuration that a leader of this group sent to it as a non-member. */
+    void described(Peer from, FoundingRpc.Leads message);
 
     /**
      * Reports what is known of other nodes.
@@ -45,25 +27,12 @@ public interface PeerPort {
      */
     void report(PeerNotices notices);
 
-    /**
-     * Halts the replica unless its log reaches an index, or an operator has chosen to keep it.
-     *
-     * @param index that index
-     * @param halt the reason
-     */
+    /** Halts the replica unless its log reaches an index, or an operator has chosen to keep it. */
     void haltBelow(long index, Halt.Duplicate halt);
 
-    /**
-     * Stops the replica, which then runs as a {@link HaltedReplica}.
-     *
-     * @param halt the reason
-     */
+    /** Stops the replica, which then runs as a {@link HaltedReplica}. */
     void halt(Halt halt);
 
-    /**
-     * Tells this node's Log that a member has reported the deletion of the group.
-     *
-     * @param index the index of the deletion
-     */
+    /** Tells this node's Log that a member has reported the deletion of the group. */
     void deleted(long index);
 }

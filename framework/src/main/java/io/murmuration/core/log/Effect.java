@@ -344,7 +344,7 @@ public sealed interface Effect {
      * @param node the node's name
      * @param message the message
      */
-    record Describe(String node, FoundingRpc.LeaderAnnouncement message) implements Effect {
+    record Describe(String node, FoundingRpc.Leads message) implements Effect {
         @Override
         public void to(Port port) {
             port.describe(this);

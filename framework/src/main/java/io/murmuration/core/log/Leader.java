@@ -312,7 +312,7 @@ final class Leader {
             EntryId commit = state.tail().id(state.commit());
             state.emit(new Effect.Describe(
                     to.node(),
-                    new FoundingRpc.LeaderAnnouncement(
+                    new FoundingRpc.Leads(
                             group, members.bare(), commit, state.forks().lineage())));
         }
     }

@@ -37,8 +37,6 @@ public final class MembersDesk {
      * Handles a node's report of its incarnation, unsolicited or in reply to {@link Effect.Identify}.
      *
      * @param peer the node and its durable incarnation
-     * @param at the clocks
-     * @return the effects to perform
      */
     public List<Effect> met(Peer peer, Moment at) {
         Leader leading = leader.get();
@@ -48,12 +46,7 @@ public final class MembersDesk {
         return state.takeEffects();
     }
 
-    /**
-     * Records that a node belongs to another group of this name, and so cannot join this one.
-     *
-     * @param node the node's name
-     * @param group the other group
-     */
+    /** Records that a node belongs to another group of this name, and so cannot join this one. */
     public void foreignNode(String node, UUID group) {
         Leader leading = leader.get();
         if (leading != null) {
@@ -96,14 +89,7 @@ public final class MembersDesk {
                 : "This node is not a member of the group yet; it is waiting to be added.";
     }
 
-    /**
-     * Handles a message from a node that is not a known member. A leader answers with the members.
-     *
-     * @param peer the node
-     * @param group this group's id
-     * @param now the monotonic clock
-     * @return the effects to perform
-     */
+    /** Handles a message from a node that is not a known member. A leader answers with the members. */
     public List<Effect> describe(Peer peer, UUID group, long now) {
         Leader leading = leader.get();
         if (leading != null) {
@@ -115,12 +101,9 @@ public final class MembersDesk {
     /**
      * Handles a leader's report that this node is not a member.
      *
-     * @param from that leader
-     * @param message what it has committed
-     * @return the effects to perform
      * @throws io.murmuration.core.model.ForkDetected if that contradicts what is committed here
      */
-    public List<Effect> described(Peer from, FoundingRpc.LeaderAnnouncement message) {
+    public List<Effect> described(Peer from, FoundingRpc.Leads message) {
         state.forks().compare(from, message.lineage(), message.commit());
         // Otherwise the message is older than an entry that has added this node.
         boolean current = message.commit().index() >= state.membersIndex()
@@ -137,9 +120,6 @@ public final class MembersDesk {
     /**
      * Handles a member's report that the group is deleted. If another entry is committed at that index here, the member
      * was restored from a copy, and has deleted only its own branch.
-     *
-     * @param index the index of the deletion
-     * @return the effects to perform
      */
     public List<Effect> deletedAt(long index) {
         if (index > state.commit()) {

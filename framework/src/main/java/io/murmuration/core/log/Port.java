@@ -2,25 +2,13 @@ package io.murmuration.core.log;
 
 /** Performs the effects of a {@link ReplicatedLog}, with one method for each {@link Effect}. */
 public interface Port {
-    /**
-     * Sends to another node's Log.
-     *
-     * @param effect the node and the message
-     */
+    /** Sends to another node's Log. */
     void send(Effect.Send effect);
 
-    /**
-     * Sends to a Gateway on this or another node.
-     *
-     * @param effect the node and the message
-     */
+    /** Sends to a Gateway on this or another node. */
     void answer(Effect.Answer effect);
 
-    /**
-     * Hands a record to the Store, whose {@code Written} comes back as {@link ReplicatedLog#written}.
-     *
-     * @param effect the record
-     */
+    /** Hands a record to the Store, whose {@code Written} comes back as {@link ReplicatedLog#written}. */
     void write(Effect.Write effect);
 
     /**
@@ -30,53 +18,25 @@ public interface Port {
      */
     void fenced(Effect.Fenced effect);
 
-    /**
-     * Tells Election of a higher term.
-     *
-     * @param effect the term
-     */
+    /** Tells Election of a higher term. */
     void termSeen(Effect.TermSeen effect);
 
-    /**
-     * Tells Election that the leader has sent a message.
-     *
-     * @param effect the term and the leader
-     */
+    /** Tells Election that the leader has sent a message. */
     void leaderHeard(Effect.LeaderHeard effect);
 
-    /**
-     * Tells Election that the configuration has changed.
-     *
-     * @param effect the members
-     */
+    /** Tells Election that the configuration has changed. */
     void membersChanged(Effect.MembersChanged effect);
 
-    /**
-     * Asks Election to confirm a read.
-     *
-     * @param effect the read
-     */
+    /** Asks Election to confirm a read. */
     void confirmRead(Effect.ConfirmRead effect);
 
-    /**
-     * Answers Election's health probe.
-     *
-     * @param effect the position
-     */
+    /** Answers Election's health probe. */
     void logHealth(Effect.LogPulse effect);
 
-    /**
-     * Tells Election about a leadership transfer.
-     *
-     * @param effect the step
-     */
+    /** Tells Election about a leadership transfer. */
     void transferStep(Effect.HandOver effect);
 
-    /**
-     * Passes entries to this node's Machine.
-     *
-     * @param effect the next committed entries
-     */
+    /** Passes entries to this node's Machine. */
     void committed(Effect.Committed effect);
 
     /**
@@ -86,46 +46,22 @@ public interface Port {
      */
     void fetch(Effect.Fetch effect);
 
-    /**
-     * Passes a snapshot to this node's Machine, whose answer comes back as {@link ReplicatedLog#machineReady}.
-     *
-     * @param effect the snapshot
-     */
+    /** Passes a snapshot to this node's Machine, whose answer comes back as {@link ReplicatedLog#machineReady}. */
     void restore(Effect.Restore effect);
 
-    /**
-     * Tells this node's Snapshots that the log is based on a snapshot.
-     *
-     * @param effect the snapshot's index
-     */
+    /** Tells this node's Snapshots that the log is based on a snapshot. */
     void covered(Effect.Covered effect);
 
-    /**
-     * Tells this node's Snapshots that a snapshot was not installed.
-     *
-     * @param effect the snapshot's index
-     */
+    /** Tells this node's Snapshots that a snapshot was not installed. */
     void unneeded(Effect.Unneeded effect);
 
-    /**
-     * Tells this node's Election that this leader was removed.
-     *
-     * @param effect the term
-     */
+    /** Tells this node's Election that this leader was removed. */
     void steppedDown(Effect.SteppedDown effect);
 
-    /**
-     * Asks a node for its incarnation.
-     *
-     * @param effect the node
-     */
+    /** Asks a node for its incarnation. */
     void identify(Effect.Identify effect);
 
-    /**
-     * Invites a node into the group.
-     *
-     * @param effect the node
-     */
+    /** Invites a node into the group. */
     void invite(Effect.Invite effect);
 
     /** Asks this node's Snapshots to take a snapshot. */
@@ -134,11 +70,7 @@ public interface Port {
     /** Calls {@link ReplicatedLog#flush} after the messages that are now in the mailbox. */
     void flushSoon();
 
-    /**
-     * Logs a warning.
-     *
-     * @param effect the message
-     */
+    /** Logs a warning. */
     void warn(Effect.Warn effect);
 
     /**
@@ -148,11 +80,7 @@ public interface Port {
      */
     default void suspendLease(Effect.SuspendLease effect) {}
 
-    /**
-     * Sends to the GroupActor of a node that is not a member.
-     *
-     * @param effect the node and the message
-     */
+    /** Sends to the GroupActor of a node that is not a member. */
     default void describe(Effect.Describe effect) {}
 
     /**

@@ -21,17 +21,12 @@ public sealed interface FoundingRpc extends Rpc {
     /** Asks whether the receiver has ever taken part in this group. */
     record BootstrapProbe() implements FoundingRpc {}
 
-    /**
-     * Replies that the sender has never taken part in the group. Its incarnation is already durable.
-     *
-     * @param incarnation the incarnation that the sender has prepared
-     */
+    /** Replies that the sender has never taken part in the group. Its incarnation is already durable. */
     record Empty(UUID incarnation) implements FoundingRpc {}
 
     /**
      * Replies that the group exists and that the sender has taken part in it.
      *
-     * @param group the group's id
      * @param members the current configuration, as far as the sender knows
      * @param founded the initial members, at index 0
      */
@@ -40,9 +35,6 @@ public sealed interface FoundingRpc extends Rpc {
     /**
      * Bootstraps the group. The receiver stores it only if it names the incarnation that the receiver has prepared.
      * Repeated until the receiver replies with {@link GroupExists}.
-     *
-     * @param group the group's id
-     * @param members the initial members with their incarnations
      */
     record CreateGroup(UUID group, Members members) implements FoundingRpc {}
 
@@ -50,27 +42,22 @@ public sealed interface FoundingRpc extends Rpc {
      * Tells a node that it has been added to the group, initially as a learner. The node accepts only if it has
      * prepared exactly this incarnation and belongs to no group. It then catches up from entries or a snapshot.
      *
-     * @param group the group's id
      * @param founded the initial members, at index 0
-     * @param you the receiver's name and incarnation
      */
     record Invited(UUID group, Members founded, Peer you) implements FoundingRpc {}
 
     /**
      * From a leader that a quorum follows, to a node that is not a member of its group.
      *
-     * @param group the group's id
      * @param members its committed configuration
      * @param commit the last committed entry
      * @param lineage the leaderships that the leader knows of
      */
-    record LeaderAnnouncement(UUID group, Members members, EntryId commit, Lineage lineage) implements FoundingRpc {}
+    record Leads(UUID group, Members members, EntryId commit, Lineage lineage) implements FoundingRpc {}
 
     /**
      * The sender has halted because the log has forked. Repeated to all members while it remains halted.
      *
-     * @param fork the detected fork
-     * @param last the last entry of the sender's log
      * @param branch the nonce of the leadership that wrote its entry at the fork, or {@link Epoch#NO_NONCE}
      */
     record Forked(Halt.Fork fork, EntryId last, long branch) implements FoundingRpc {}
@@ -78,7 +65,6 @@ public sealed interface FoundingRpc extends Rpc {
     /**
      * The deletion of a group is committed.
      *
-     * @param group the group's id
      * @param index the index of the entry that deleted it
      */
     record Deleted(UUID group, long index) implements FoundingRpc {}
@@ -88,14 +74,12 @@ public sealed interface FoundingRpc extends Rpc {
      * group yet, so that it never counts toward the bootstrap of an empty group.
      *
      * @param incarnation the sender's incarnation, which is durable
-     * @param origin the {@link RestorePoint#origin} of its backup
      */
     record HoldsBackup(UUID incarnation, long origin) implements FoundingRpc {}
 
     /**
      * Replies to a member of a group that the sender's group has replaced through a recovery.
      *
-     * @param predecessor the id of the receiver's group
      * @param members the current configuration of the sender's group
      */
     record Supersedes(UUID predecessor, Members members) implements FoundingRpc {}

@@ -58,8 +58,8 @@ final class GroupDriverTest {
     }
 
     private void leaderDescribes(UUID group) {
-        driver.receive(new Wire(
-                group, LEADER, new FoundingRpc.LeaderAnnouncement(group, CURRENT, new EntryId(9, 2), Lineage.EMPTY)));
+        driver.receive(
+                new Wire(group, LEADER, new FoundingRpc.Leads(group, CURRENT, new EntryId(9, 2), Lineage.EMPTY)));
     }
 
     @Test

@@ -176,7 +176,7 @@ public final class WireSamples {
         bodies.put("AppendEntries with a nonce", new LogRpc.AppendEntries(3, 9, last, List.of(deletion()), 6, -7));
         bodies.put("LineageIs", new LogRpc.LineageIs(3, 0, LINEAGE, true));
         bodies.put("LineageWanted", new LogRpc.LineageWanted(3, 9));
-        bodies.put("Leads", new FoundingRpc.LeaderAnnouncement(GROUP, THREE, last, LINEAGE));
+        bodies.put("Leads", new FoundingRpc.Leads(GROUP, THREE, last, LINEAGE));
         bodies.put("Forked", new FoundingRpc.Forked(FORK, last, -7));
         bodies.put("Deleted", new FoundingRpc.Deleted(GROUP, 18));
         bodies.put("IsDeleted", new NodeRpc.IsDeleted("bank"));

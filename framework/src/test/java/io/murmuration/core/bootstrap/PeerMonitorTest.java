@@ -53,7 +53,7 @@ class PeerMonitorTest {
         }
 
         @Override
-        public void described(Peer from, FoundingRpc.LeaderAnnouncement message) {
+        public void described(Peer from, FoundingRpc.Leads message) {
             effects.add("described");
         }
 
@@ -125,8 +125,7 @@ class PeerMonitorTest {
 
     private boolean halts(Members founded, Members current, Members original) {
         effects.clear();
-        FoundingRpc.LeaderAnnouncement leads =
-                new FoundingRpc.LeaderAnnouncement(OTHER, original, new EntryId(5, 1), Lineage.EMPTY);
+        FoundingRpc.Leads leads = new FoundingRpc.Leads(OTHER, original, new EntryId(5, 1), Lineage.EMPTY);
         monitor(founded, current).on(new Peer("n2", OTHER), OTHER, leads, 0);
         return effects.contains(new Halt.Duplicate(OTHER, original));
     }
@@ -283,8 +282,7 @@ class PeerMonitorTest {
         Peer from = new Peer("n2", theirs);
         effects.clear();
         monitor.on(from, theirs, new FoundingRpc.Supersedes(predecessor, grown), 0);
-        monitor.on(
-                from, theirs, new FoundingRpc.LeaderAnnouncement(theirs, grown, new EntryId(20, 4), Lineage.EMPTY), 0);
+        monitor.on(from, theirs, new FoundingRpc.Leads(theirs, grown, new EntryId(20, 4), Lineage.EMPTY), 0);
         return effects;
     }
 
@@ -315,7 +313,7 @@ class PeerMonitorTest {
         Members old = others("n2", "n3");
 
         monitor.on(from, OTHER, new FoundingRpc.Supersedes(first, old), 0);
-        monitor.on(from, OTHER, new FoundingRpc.LeaderAnnouncement(OTHER, old, new EntryId(20, 4), Lineage.EMPTY), 0);
+        monitor.on(from, OTHER, new FoundingRpc.Leads(OTHER, old, new EntryId(20, 4), Lineage.EMPTY), 0);
 
         assertThat(effects).containsOnly("n2 Supersedes");
     }

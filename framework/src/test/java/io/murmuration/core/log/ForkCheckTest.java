@@ -144,8 +144,7 @@ class ForkCheckTest {
     @Test
     void aFormerMemberLearnsOfItsRemovalOrOfAFork() {
         Lineage lineage = new Lineage(List.of(FIRST, SECOND, new Epoch(3, 33, id(4, 2))));
-        FoundingRpc.LeaderAnnouncement leads =
-                new FoundingRpc.LeaderAnnouncement(Logs.GATEWAY_ID, Logs.members("l", "x"), id(9, 3), lineage);
+        FoundingRpc.Leads leads = new FoundingRpc.Leads(Logs.GATEWAY_ID, Logs.members("l", "x"), id(9, 3), lineage);
         ReplicatedLog removed = follower(2, 4);
 
         removed.members().described(peer("l"), leads);
